@@ -276,7 +276,8 @@ public final class Archive {
                 Optional<List<Erasure>> listed = ofFile.isPresent() ? ofFile : Summary.listed(part.file());
                 (listed.isPresent()
                                 ? listed.get()
-                                : summarize(part, records -> {}).erasures())
+                                : summarize(part, (previousEpoch, records) -> {})
+                                        .erasures())
                         .forEach(all::add);
             }
         }
@@ -324,13 +325,17 @@ public final class Archive {
     /**
      * Passes on the records of the selected parts as they are stored, and checks every byte of those parts. Skips gaps.
      *
-     * @throws ArchiveException for a damaged part; the reader may have received some of its records
+     * @throws ArchiveException for a damaged part, or one of another {@link History}; the reader may have received some of its records
      */
     public void read(Selection selection, Reader reader) throws IOException {
         long next = selection.from();
+        History history = new History();
         for (PartFile part : parts) {
             if (selection.includes(part) && part.end() > next) {
-                read(part, next, selection.end(), reader);
+                read(part, next, selection.end(), (previousEpoch, records) -> {
+                    history.add(part.file(), previousEpoch, records);
+                    reader.read(previousEpoch, records);
+                });
                 next = part.end();
             }
         }
@@ -340,9 +345,13 @@ public final class Archive {
     public List<String> check(BackupFile.Reader progress) throws IOException {
         List<String> faults = new ArrayList<>();
         gaps().stream().filter(gap -> !isAccepted(gap)).map(this::missing).forEach(faults::add);
+        History history = new History();
         for (PartFile part : parts) {
             try {
-                Summary summary = summarize(part, progress);
+                Summary summary = summarize(part, (previousEpoch, records) -> {
+                    history.add(part.file(), previousEpoch, records);
+                    progress.read(records);
+                });
                 boolean isTrue =
                         PartFile.in(path, log, part.from(), part.end(), summary).equals(part.file())
                                 && Summary.listed(part.file())
@@ -363,11 +372,11 @@ public final class Archive {
         return read(last(), end(), end(), (previousEpoch, records) -> {});
     }
 
-    private Summary summarize(PartFile part, BackupFile.Reader progress) throws IOException {
+    private Summary summarize(PartFile part, Reader reader) throws IOException {
         Summary summary = new Summary();
         read(part, 0, part.end(), (previousEpoch, records) -> {
             summary.add(records);
-            progress.read(records);
+            reader.read(previousEpoch, records);
         });
         return summary;
     }

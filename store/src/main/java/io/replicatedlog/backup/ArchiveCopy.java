@@ -71,7 +71,7 @@ public record ArchiveCopy(
         }
     }
 
-    private void requireContinuation(Archive found, Archive source, long start) throws ArchiveException {
+    private void requireContinuation(Archive found, Archive source, long start) throws IOException {
         if (!found.log().equals(source.log())) {
             throw new ArchiveException(
                     backup + " is of log " + source.log() + ", but " + directory + " is of log " + found.log());
@@ -86,6 +86,10 @@ public record ArchiveCopy(
                     directory + " starts at offset " + found.start() + ", and grows only at its end; copy " + backup
                             + " into a new archive first, and then " + directory);
         }
+        History history = new History(found.tail());
+        source.read(
+                Archive.Selection.between(found.end(), found.end() + 1),
+                (previousEpoch, records) -> history.add(backup, previousEpoch, records));
     }
 
     /** Parts never change, so a copy cannot take a message out of an existing archive. */

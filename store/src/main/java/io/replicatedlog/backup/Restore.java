@@ -67,11 +67,14 @@ public final class Restore {
         Content content = BackupFile.finished(file, records -> {});
         return run(directory, progress, filling -> {
             announcement.of(content);
-            BackupFile.finished(file, records -> {
+            Content reread = BackupFile.finished(file, records -> {
                 if (records.first() < content.end()) { // later records are from an interrupted transfer
                     filling.append(content, records);
                 }
             });
+            if (reread.end() < content.end()) {
+                throw new IOException("the backup changed while it was read");
+            }
             return content;
         });
     }

@@ -3,6 +3,8 @@ package io.replicatedlog.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.identity.CheckedText;
+import io.replicatedlog.identity.DivergenceFile;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
@@ -14,6 +16,7 @@ import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +81,38 @@ class RevertedDirectoryTest {
 
         assertThatThrownBy(() -> new RevertedDirectory(disk).beginNewLog(FRESH)).hasMessageContaining("salvage");
         assertThat(identity()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldNotRefillADivergedNodeButBeginANewLogFromIt() throws IOException {
+        Identity before = identity().withRecords(2);
+        IdentityFile.create(disk, before);
+        disk.replace(DivergenceFile.NAME, CheckedText.encode(DivergenceFile.format(Optional.of("at offset 1"))));
+
+        assertThatThrownBy(() -> new RevertedDirectory(disk).markIncomplete(FRESH))
+                .hasMessageContaining("diverged");
+        assertThat(identity()).isEqualTo(before);
+
+        new RevertedDirectory(disk).beginNewLog(FRESH);
+        for (int seed = 0; seed < 8; seed++) {
+            SimulatedDisk crashed = disk.copy();
+            crashed.crash(new Random(seed * 7_919L));
+            assertThat(DivergenceFile.read(crashed)).isEmpty();
+        }
+        assertThat(identity()).isEqualTo(Identity.restored(FRESH, 2, 5).withRecords(2));
+    }
+
+    @Test
+    void shouldGiveANodeWithoutALogANewIdAndKeepTheEpochOfItsEntries() throws IOException {
+        IdentityFile.create(disk, Identity.create(new UUID(1, 1)));
+
+        new RevertedDirectory(disk).markIncomplete(FRESH);
+        assertThat(identity()).isEqualTo(Identity.create(FRESH));
+
+        new RevertedDirectory(disk).beginNewLog(FRESH);
+        assertThatThrownBy(() -> new RevertedDirectory(disk).markIncomplete(FRESH))
+                .hasMessageContaining("first one of a new log");
+        assertThat(identity()).isEqualTo(Identity.restored(FRESH, 2, 3));
     }
 
     private void lead(URI... members) throws IOException {

@@ -1,0 +1,89 @@
+package io.replicatedlog.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.log.RecordFormat;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A node that answers the two requests of a backup. */
+final class SampleSource implements AutoCloseable {
+
+    /** The query and the last entry of each request for a backup. */
+    final List<String> requests = new CopyOnWriteArrayList<>();
+
+    volatile UUID log = new UUID(1, 2);
+
+    /** From offset 0 on, also those that are trimmed. */
+    volatile List<Entry> entries = List.of();
+
+    volatile int start;
+
+    /** The answer about the cluster; {@code null} for the true one, and empty for a refusal. */
+    volatile String state;
+
+    /** The answer to a backup; {@code null} for the true one. */
+    volatile byte[] body;
+
+    volatile int status = 200;
+
+    private final HttpServer server;
+
+    SampleSource() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/api/v1/cluster", this::answerState);
+        server.createContext("/api/v1/backup", this::answerBackup);
+        server.start();
+    }
+
+    BackupSource source(boolean isConfirmed) {
+        return BackupSource.of("http://127.0.0.1:" + server.getAddress().getPort(), null, isConfirmed);
+    }
+
+    void refuse(int refusal, String problem) {
+        status = refusal;
+        body = problem.getBytes(UTF_8);
+    }
+
+    byte[] part(int from) {
+        Part header = new Part(log, from, from == 0 ? 0 : entries.get(from - 1).epoch(), RecordFormat.VERSION);
+        return SampleArchive.part(header, entries.subList(from, entries.size()));
+    }
+
+    private void answerState(HttpExchange exchange) throws IOException {
+        String text = state == null ? "{\"logId\":\"" + log + "\",\"start\":" + start + "}" : state;
+        send(exchange, text.isEmpty() ? 403 : 200, text.getBytes(UTF_8));
+    }
+
+    private void answerBackup(HttpExchange exchange) throws IOException {
+        String query = String.valueOf(exchange.getRequestURI().getQuery());
+        requests.add(query + " " + exchange.getRequestHeaders().getFirst(LastEntry.HEADER));
+        int from = query.startsWith("from=") ? Integer.parseInt(query.split("[=&]")[1]) : start;
+        if (from < start) {
+            send(exchange, 410, ("{\"start\":" + start + "}").getBytes(UTF_8));
+        } else {
+            send(exchange, status, body == null ? part(from) : body);
+        }
+    }
+
+    private static void send(HttpExchange exchange, int code, byte[] content) throws IOException {
+        try (exchange) {
+            exchange.getResponseHeaders().add("Connection", "close");
+            exchange.sendResponseHeaders(code, 0);
+            exchange.getResponseBody().write(content);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
