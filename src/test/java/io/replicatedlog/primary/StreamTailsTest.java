@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.RecordFormat;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StreamTailsTest {
 
@@ -116,6 +119,62 @@ class StreamTailsTest {
         append(IntStream.range(0, 1_001).mapToObj(i -> "s" + i).toArray(String[]::new));
 
         assertThat(tails.isOutdated(early)).isTrue();
+    }
+
+    /** The stream "a" has its last entry at offset 1, and the log ends at 3. */
+    @ParameterizedTest
+    @CsvSource({
+        "0, -1, false", "0, 0, false", "0, 1, false", "0, 2, true", "0, 3, true", "0, 4, false",
+        "1, -1, false", "1, 0, false", "2, -1, true", "2, 0, true", "2, 1, false", "2, 2, true"
+    })
+    void shouldCompareTheExpectedOffsetWithTheLastEntry(long start, long expected, boolean isAccepted) {
+        append("a", "a", "b");
+        committed.raise(log.end());
+        tails.beforeTrim();
+        log.trim(start);
+
+        assertThat(catchThrowable(() -> check("a", expected)))
+                .matches(thrown -> isAccepted ? thrown == null : thrown instanceof StreamMovedException);
+    }
+
+    /** The log has two streams, of which the index knows some. */
+    @ParameterizedTest
+    @CsvSource({"c, true", "c c, true", "a b c, true", "'c  log:trims', true", "c d, false", "a c d, false"})
+    void shouldCountEachNewStreamOnceTowardsTheLimit(String names, boolean isAccepted) {
+        append("a", "a", "b");
+        for (long indexed = 0; indexed <= log.end(); indexed++) {
+            committed.raise(indexed);
+            streams.follow();
+
+            assertThat(catchThrowable(() -> check(List.of(names.split(" ")))))
+                    .as("with %d indexed entries", indexed)
+                    .matches(thrown -> isAccepted ? thrown == null : thrown instanceof RequestRefusedException);
+        }
+    }
+
+    @Test
+    void shouldKeepTheUncommittedEntriesWhenItDropsTheIndexedOnes() {
+        append("a");
+        committed.raise(1);
+        streams.follow();
+
+        append(IntStream.range(0, 1_001).mapToObj(i -> "s" + i).toArray(String[]::new));
+
+        for (String stream : List.of("a", "s0", "s1000")) {
+            assertThatThrownBy(() -> check(stream, AppendStreams.EMPTY)).isInstanceOf(StreamMovedException.class);
+        }
+    }
+
+    @Test
+    void shouldForgetTheLookupsAndTheEntriesOfAnEarlierEpoch() {
+        AppendStreams lost = new AppendStreams(List.of("a"), Map.of());
+        StreamTails.Lookup early = tails.lookUp(lost);
+        tails.appended(lost, early, 0);
+
+        tails.start(0);
+
+        assertThat(tails.isOutdated(early)).isTrue();
+        assertThatCode(() -> check("a", AppendStreams.EMPTY)).doesNotThrowAnyException();
     }
 
     private void append(String... names) {

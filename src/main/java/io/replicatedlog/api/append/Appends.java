@@ -30,7 +30,6 @@ import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.settings.Keep;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
-import io.replicatedlog.time.Clock;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -97,7 +96,12 @@ public class Appends {
         };
         long maxBytes = Runtime.getRuntime().maxMemory() / 8;
         held = new HeldAppends(
-                self, config.bounds().maxForwarded(), maxBytes, threads.answers(), Clock.SYSTEM, shutdown);
+                self,
+                config.bounds().maxForwarded(),
+                maxBytes,
+                threads.answers(),
+                node.intake().clock(),
+                shutdown);
         replication.whenPrimaryChanges(held::primaryChanged);
     }
 

@@ -1,0 +1,96 @@
+package io.replicatedlog.api;
+
+import static io.replicatedlog.api.SampleBeans.stub;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.replicatedlog.api.append.SampleCluster;
+import io.replicatedlog.identity.IdentityStore;
+import jakarta.enterprise.inject.Instance;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ResourceInfo;
+import jakarta.ws.rs.core.MultivaluedHashMap;
+import jakarta.ws.rs.core.MultivaluedMap;
+import jakarta.ws.rs.core.UriInfo;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LogIdsTest {
+
+    private static final Map<String, String> IDS =
+            Map.of("own", SampleCluster.LOG_ID.toString(), "other", new UUID(9, 9).toString(), "short", "1-1-1-1-1");
+
+    private final IdentityStore identity =
+            new SampleCluster(Map.of()).primary.node.storage().identity();
+    private final Map<Object, Object> properties = new HashMap<>();
+
+    /** The last columns are the outcomes of the filter, and of the check after a wait. */
+    @ParameterizedTest
+    @CsvSource({
+        "     ,      ,             , read,    passes,       passes",
+        "own  ,      ,             , read,    passes,       passes",
+        "other,      ,             , read,    LOG_REPLACED, passes",
+        "     , other,             , read,    LOG_REPLACED, passes",
+        "own  , other,             , read,    passes,       passes",
+        "other, own  ,             , read,    LOG_REPLACED, passes",
+        "short,      ,             , read,    BAD_REQUEST,  passes",
+        "other,      , linearizable, read,    passes,       LOG_REPLACED",
+        "other,      ,             , confirm, passes,       LOG_REPLACED",
+        "other,      , committed   , confirm, LOG_REPLACED, passes"
+    })
+    void shouldRefuseAReadOfAnotherLog(
+            String header, String parameter, String level, String route, String atOnce, String afterWait)
+            throws NoSuchMethodException {
+        Method method = LogIdsTest.class.getDeclaredMethod(route);
+        LogIds filter = new SampleBeans()
+                .with(ResourceInfo.class, stub(ResourceInfo.class, (name, none) -> method))
+                .with(Instance.class, stub(Instance.class, (name, none) -> identity))
+                .with(HttpServletResponse.class, stub(HttpServletResponse.class, (name, any) -> null))
+                .get(LogIds.class);
+        MultivaluedMap<String, String> query = new MultivaluedHashMap<>();
+        query.putSingle("logId", id(parameter));
+        query.putSingle("level", level);
+
+        assertThat(outcome(() -> filter.filter(request(id(header), query)))).isEqualTo(atOnce);
+        assertThat(outcome(LogIds.repeatedCheck(stub(HttpServletRequest.class, (name, key) -> properties.get(key)))))
+                .isEqualTo(afterWait);
+    }
+
+    void read() {
+        // Stands for a route with the default level.
+    }
+
+    @LogIds.Linearizable
+    void confirm() {
+        // Stands for a route that is linearizable by default.
+    }
+
+    private ContainerRequestContext request(String header, MultivaluedMap<String, String> query) {
+        return (ContainerRequestContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ContainerRequestContext.class},
+                (request, method, arguments) -> switch (method.getName()) {
+                    case "getUriInfo" -> stub(UriInfo.class, (name, none) -> query);
+                    case "setProperty" -> properties.put(arguments[0], arguments[1]);
+                    default -> LogIds.HEADER.equals(arguments[0]) ? header : null;
+                });
+    }
+
+    private static String id(String name) {
+        return name == null ? null : IDS.get(name);
+    }
+
+    private static String outcome(Runnable check) {
+        Throwable refusal = catchThrowable(check::run);
+        return refusal == null
+                ? "passes"
+                : ProblemMapper.problem(refusal).type().name();
+    }
+}
