@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,21 +63,22 @@ class PositionChangesTest {
             next:3,failed:3,lostBelow:1,closed:[8]   | dismiss     | next:3,retried:11
             next:3,aside:[4],inARow:2,closed:[8],x:1 | rewind 1    | next:1,closed:[8],x:1,generation:1
             next:3                                   | rewind 12   | Invalid offset 12
+            next:3                                   | rewind 11   | next:11,generation:1
+            next:3                                   | rewind 0    | next:0,generation:1
+            next:3                                   | rewind -1   | Invalid offset -1
+            next:3,failed:3,aside:[4]                | set-aside 4 | has passed offset 4
+            next:3,failed:3,retryOnly:[7]            | set-aside 1 | unchanged
+            next:3,failed:3,owner:O                  | dismiss 1   | an instance from before release 0.6.0
+            next:3,failed:3,owner:O,aware:O          | dismiss 1   | next:3,failed:2,owner:O,aware:O,retried:7,closed:[8],serial:0
+            next:3,failed:3,retried:7,retryUntil:8   | dismiss 2   | next:3,failed:2,retried:7,retryUntil:8,closed:[9]
+            next:3,failed:3                          | before 8    | next:3,failed:2,retried:8
             next:99                                  | retry       | has no valid position
             next:99                                  | rewind 1    | A rewind with its streams
             """)
     void shouldChangeOnlyWhatTheRequestNames(String members, String request, String result) {
         sample.append(NAME.positions(), position(members));
 
-        String found;
-        try {
-            Change change = decide(changes -> request(changes, request.split(" ")));
-            found = change.position().isEmpty() ? "unchanged" : change.message();
-        } catch (RequestRefusedException e) {
-            found = e.getMessage();
-        }
-
-        assertThat(found).contains(result.startsWith("next:") ? position(result) : result);
+        assertThat(outcome(request)).contains(result.startsWith("next:") ? position(result) : result);
     }
 
     private Change request(PositionChanges changes, String... words) {
@@ -85,6 +87,7 @@ class PositionChangesTest {
             case "set-aside" -> changes.setAside(Long.parseLong(words[1]), streams -> {}, errors, 1_000);
             case "retry" -> changes.retry(offsets);
             case "dismiss" -> offsets.isEmpty() ? changes.dismissAll(Long.MAX_VALUE) : changes.dismiss(offsets);
+            case "before" -> changes.dismissAll(Long.parseLong(words[1]));
             default -> changes.rewind(end -> Long.parseLong(words[1]), Optional.empty());
         };
     }
@@ -184,6 +187,94 @@ class PositionChangesTest {
         for (long offset : List.of(0L, foreign, deletion, 99L)) {
             assertThatThrownBy(() -> decide(changes -> changes.restore(offset)))
                     .hasMessageContaining("has no valid position stored at offset " + offset);
+        }
+    }
+
+    /** The log starts at offset 2. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            next:0,retried:10 | rewind 1    | Invalid offset 1
+            next:0,retried:10 | rewind 2    | "next":2
+            next:0,retried:10 | dismiss     | "next":2
+            next:0,retried:10 | set-aside 1 | that offset is trimmed
+            next:0,retried:10 | set-aside 2 | "aside":[2]
+            next:2,retried:10 | set-aside 2 | "next":3
+            """)
+    void shouldPassTrimmedEntriesOnlyOnRequest(String members, String request, String result) {
+        sample.append(NAME.positions(), position(members));
+        sample.stored.trim(2);
+
+        assertThat(outcome(request)).contains(result);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 'erasures:1', because that is erased", "10, 'erasures:true', never sets an erasure aside"})
+    void shouldSetNeitherAnErasedEntryNorAnErasureAside(long offset, String member, String refusal) {
+        sample.erase(3);
+        sample.append(NAME.positions(), position("next:3," + member).replace("\"true\"", "true"));
+
+        assertThat(outcome("set-aside " + offset)).contains(refusal);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, '[4,'", "0, which is the limit"})
+    void shouldLimitTheEntriesThatAreSetAsideAhead(int beyond, String result) {
+        String aside = LongStream.range(0, PositionChanges.MAX_LISTED + beyond)
+                .mapToObj(i -> Long.toString(sample.append("order-0", "later")))
+                .collect(Collectors.joining(",", "[", "]"));
+        sample.append(NAME.positions(), position("next:3,aside:" + aside));
+
+        assertThat(outcome("set-aside 4")).contains(result);
+    }
+
+    /** A generation that an instance has already seen would not tell it of the rewind. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                                                        | 0 | 0
+                                                        | 1 | 10
+            {"streams":"s","next":0,"generation":4}     | 0 | 5
+            {"deleted":true,"generation":4}             | 0 | 4
+            {"streams":"s","next":99,"generation":4}    | 0 | 11
+            """)
+    void shouldRewindToANewGeneration(String newest, long start, long generation) {
+        Optional.ofNullable(newest).ifPresent(message -> sample.append(NAME.positions(), message));
+        sample.stored.trim(start);
+
+        assertThat(decide(changes -> changes.rewind(end -> 2, Optional.of("s")))
+                        .after()
+                        .generation())
+                .isEqualTo(generation);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 3", "'next:4,generation:2', 3", "'next:4,generation:6', 7"})
+    void shouldKeepTheGenerationOnlyIfARestoreUndoesTheDeletionOfItsPosition(String later, long generation) {
+        long stored = sample.append(NAME.positions(), position("next:3,generation:2"));
+        if (!later.isEmpty()) {
+            sample.append(NAME.positions(), position(later));
+            sample.append(NAME.positions(), decide(PositionChanges::delete).message());
+        }
+
+        assertThat(decide(changes -> changes.restore(stored)).after().generation())
+                .isEqualTo(generation);
+    }
+
+    @Test
+    void shouldChangeTheNewestPositionBeforeSeveralHolds() {
+        long first = sample.append(NAME.positions(), position("next:3"));
+        sample.append(NAME.positions(), position("next:4"));
+        sample.append(NAME.positions(), "{\"hold\":" + first + "}");
+        sample.append(NAME.positions(), "{\"hold\":" + first + "}");
+
+        assertThat(decide(changes -> changes.retry(Set.of())).after().next()).isEqualTo(4);
+    }
+
+    private String outcome(String request) {
+        try {
+            Change change = decide(changes -> request(changes, request.split(" ")));
+            return change.position().isEmpty() ? "unchanged" : change.message();
+        } catch (RequestRefusedException e) {
+            return e.getMessage();
         }
     }
 
