@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.backup.BackupFile;
+import io.replicatedlog.backup.Part;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log has five entries, of which four are committed and one is trimmed. */
 class BackupResourceTest {
@@ -169,6 +171,27 @@ class BackupResourceTest {
 
         receive();
         assertThat(storage.lastBackup()).get().extracting(LastBackup::before).isEqualTo(4L);
+    }
+
+    @Test
+    void shouldWriteNoEndIfTheLogHasLostEntries() {
+        request(null, "committed");
+        log.truncate(3);
+
+        assertThatThrownBy(this::receive).hasMessageContaining("was replaced");
+        assertThat(storage.lastBackup()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNameTheVersionOfItsRecordsSoThatOlderReleasesRefuseThem(int version) throws IOException {
+        storage.identity().update(before -> before.withRecords(version));
+        request(null, "committed");
+
+        receive();
+
+        assertThat(Files.readAllBytes(folder.resolve("backup")))
+                .startsWith(new Part(LOG, 1, 3, version).encode().array());
     }
 
     private void request(String from, String level) {

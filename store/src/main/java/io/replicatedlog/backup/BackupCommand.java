@@ -27,7 +27,7 @@ public final class BackupCommand {
         System.exit(run(arguments));
     }
 
-    private static int run(String[] given) {
+    static int run(String[] given) {
         boolean isConfirmed = !(List.of(given).contains(COMMITTED) && given[0].equals("save"));
         String[] arguments = Stream.of(given)
                 .filter(one -> isConfirmed || !one.equals(COMMITTED))

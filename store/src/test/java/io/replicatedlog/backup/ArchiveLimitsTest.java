@@ -211,6 +211,19 @@ class ArchiveLimitsTest {
     }
 
     @Test
+    void shouldReadEachEntryOnceIfAPartLiesInsideAnother() throws IOException {
+        for (long from : new long[] {4, 5}) {
+            Path other = Archive.open(write("other" + from, LOG, entries(from, from + 1, 1)))
+                    .last()
+                    .file();
+            Files.copy(other, archive.resolve(other.getFileName()));
+        }
+
+        tasks.check(archive);
+        assertThat(read(archive)).isEqualTo(entries(0, 12, 1));
+    }
+
+    @Test
     void shouldAcceptNoOverlappingPartOfAnotherHistory() throws IOException {
         Path other =
                 Archive.open(write("other", LOG, entries(10, 13, 2))).last().file();

@@ -5,6 +5,7 @@ import static io.replicatedlog.backup.SampleArchive.files;
 import static io.replicatedlog.backup.SampleArchive.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.log.Entry;
 import java.io.IOException;
@@ -216,6 +217,35 @@ class ExtendedBackupTest {
 
         Files.delete(parts.get(0).file());
         assertThat(save(Kind.ARCHIVE, true, false)).singleElement().asString().contains("from offset 2 to before 3");
+    }
+
+    @Test
+    void shouldApplyTheSameRulesForTheScriptsOfEarlierReleases() {
+        String url = node.source(true).url().toString();
+        String file = backup.toString();
+        String data = folder.resolve("data").toString();
+
+        assertThat(Stream.of(
+                                List.of("check", file),
+                                List.of("save", url, file),
+                                List.of("save", "--level=committed", url, file),
+                                List.of("check", "--level=committed", file),
+                                List.of("check", file),
+                                List.of("restore", file, data),
+                                List.of("restore", file, data))
+                        .map(line -> BackupCommand.run(line.toArray(String[]::new))))
+                .containsExactly(1, 0, 0, 2, 0, 0, 1);
+        assertThat(node.requests).containsExactly("null null", "from=3&level=committed null");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lost+found, true", "20260301T020000Z-7y.keep, true", ".lock, true", "identity, false"})
+    void shouldBeginAnArchiveOnlyInADirectoryWithoutOtherFiles(String name, boolean isAccepted) throws IOException {
+        Files.createFile(Files.createDirectory(backup).resolve(name));
+
+        assertThat(catchThrowable(() -> save(Kind.ARCHIVE, true, false)) == null)
+                .isEqualTo(isAccepted);
+        assertThat(Archive.find(backup).isPresent()).isEqualTo(isAccepted);
     }
 
     private void saveAndAppend(Kind kind) throws IOException {

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each way to restore obeys the same rules. The backup has two parts, and begins at offset 2. */
 @Tag("slow")
@@ -177,6 +179,20 @@ class RestoreTest {
     }
 
     @Test
+    void shouldCopyAnInterruptedFileWithTheErasuresOfItsFinishedParts() throws IOException {
+        Path file = write(Way.FILE);
+        byte[] third = part(LOG, 3, List.of(erasure(9, 3, new Erasure("order", 9))));
+        Files.write(file, Arrays.copyOf(third, third.length - Part.END_BYTES), StandardOpenOption.APPEND);
+        Path copy = folder.resolve("copy");
+
+        new Archives(backups()).copy(new ArchiveCopy(file, Range.ALL, copy));
+
+        assertThat(String.join("", files(copy).values()))
+                .contains("kept", "later")
+                .doesNotContain("secret");
+    }
+
+    @Test
     void shouldAcceptNoFileThatShrinksWhileItIsRead() throws IOException {
         Path file = write(Way.FILE);
         byte[] whole = Files.readAllBytes(file);
@@ -190,6 +206,16 @@ class RestoreTest {
 
         Files.write(file, whole);
         assertThat(Restore.run(archive, 2, 9, data, records -> {}).end()).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAcceptNoRecordAndNoEndOutsideOfAPart(boolean isRecord) throws IOException {
+        second = isRecord
+                ? RecordFormat.encode(SECOND.get(0))
+                : Arrays.copyOfRange(first, first.length - Part.END_BYTES, first.length);
+
+        assertRefused(Way.STANDARD_INPUT, "neither a record nor a part");
     }
 
     @Test

@@ -98,6 +98,30 @@ class SalvageTest {
     }
 
     @Test
+    void shouldLeaveOutEntriesOfALowerEpochThatATruncationHasLeft() throws IOException {
+        byte[] first = {};
+        for (long epoch : new long[] {2, 1}) {
+            data = Files.createTempDirectory(folder, "data");
+            try (Disk disk = new DirectoryDisk(data);
+                    SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(1024, 0))) {
+                for (int i = 0; i < 6; i++) {
+                    log.append(
+                            epoch,
+                            0,
+                            new byte[0],
+                            List.of(Long.toString(epoch).repeat(400).getBytes(UTF_8)));
+                }
+                log.force();
+            }
+            first = epoch == 2 ? Files.readAllBytes(segments().get(0)) : first;
+        }
+        Files.write(segments().get(0), first);
+
+        assertThat(salvage()).anyMatch(line -> line.startsWith("Lost"));
+        assertThat(salvaged).extracting(Entry::message).containsOnly("2".repeat(400), "");
+    }
+
+    @Test
     void shouldTakeNoRecordFromAMessageWhicheverBitOfItsEntryFlips() throws IOException {
         for (int forgedOffset : new int[] {CARRIER + 1, CARRIER + 30}) {
             byte[] whole = writeWithForgery(50, forgedOffset);
