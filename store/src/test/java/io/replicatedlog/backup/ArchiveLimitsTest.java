@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.SampleRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -347,6 +348,62 @@ class ArchiveLimitsTest {
 
         assertThat(Archive.open(archive).relevantFrom(new Archive.Selection(0, sinceMs, Long.MAX_VALUE)))
                 .isEqualTo(from);
+    }
+
+    @Test
+    void shouldCopyAnAcceptedGapAsAGap() throws IOException {
+        write("archive", LOG, entries(14, 17, 1));
+        Path copy = folder.resolve("copy");
+
+        tasks.copy(new ArchiveCopy(archive, Range.ALL, copy));
+
+        tasks.check(copy);
+        assertThat(read(copy)).isEqualTo(read(archive));
+        assertThat(Archive.open(copy).gaps()).containsExactly(new Gap(LOG, 12, 14));
+    }
+
+    @Test
+    void shouldContinueAPruneThatHasOnlyWrittenItsMarker() throws IOException {
+        Files.createFile(archive.resolve(new Gap(LOG, 0, 3).fileName()));
+
+        tasks.prune(new Prune(archive, Age.of("0s"), 3_000, false), question -> true);
+
+        assertThat(read(archive)).isEqualTo(entries(3, 12, 1));
+    }
+
+    @Test
+    void shouldEndNoPartInsideALongAppend() throws IOException {
+        Path other = folder.resolve("other");
+
+        SampleArchive.add(other, LOG, SampleRecords.together(0, 1, "abcdefghij".split("")), 1);
+
+        assertThat(Archive.open(other).parts()).hasSize(1);
+    }
+
+    @Test
+    void shouldExtendOnlyTheErasureThatEndsAtTheRestore() throws IOException {
+        write("archive", LOG, List.of(message(12, 1, "t", "a"), message(13, 1, "t", "b")));
+        List<Entry> later = new ArrayList<>(read(archive).subList(0, 13));
+        later.add(erasure(13, 2, new Erasure("u", 13)));
+        later.add(erasure(14, 2, new Erasure("s", 2)));
+        later.add(erasure(15, 2, Erasure.ofEntry(12)));
+        Path successor = write("successor", OTHER, later);
+
+        tasks.copy(new ArchiveCopy(archive, Range.ALL, folder.resolve("copy"), false, false, Optional.of(successor)));
+
+        assertThat(read(folder.resolve("copy")))
+                .filteredOn(entry -> entry.kind() == Entry.Kind.ERASED)
+                .extracting(Entry::offset)
+                .containsExactly(0L, 1L, 12L);
+    }
+
+    @Test
+    void shouldRefuseASuccessorThatEndsWhereTheArchiveStarts() throws IOException {
+        Path later = write("later", OTHER, entries(12, 15, 1));
+
+        assertThatThrownBy(() -> tasks.copy(
+                        new ArchiveCopy(later, Range.ALL, folder.resolve("copy"), false, false, Optional.of(archive))))
+                .hasMessageContaining("ends before the start");
     }
 
     private Path part(int index) throws IOException {
