@@ -80,6 +80,18 @@ class ListenerTransactionsTest {
         void on(String text) throws IOException {}
     }
 
+    static class Suspending {
+        @LogListener(name = "a", streams = "a", inbox = true)
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        void on(String text) throws IOException {}
+    }
+
+    static class Timed {
+        @LogListener(name = "a", streams = "a", inbox = true)
+        @Transactional(timeout = 5)
+        void on(String text) throws IOException {}
+    }
+
     static class Elsewhere {
         @LogListener(name = "a", streams = "a", inbox = true)
         @Transactional("other")
@@ -106,7 +118,16 @@ class ListenerTransactionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Separate.class, Nested.class, Isolated.class, Elsewhere.class, Qualified.class})
+    @ValueSource(
+            classes = {
+                Separate.class,
+                Suspending.class,
+                Nested.class,
+                Isolated.class,
+                Timed.class,
+                Elsewhere.class,
+                Qualified.class
+            })
     void shouldRejectATransactionOtherThanTheInboxs(Class<?> listener) {
         application
                 .withBean(listener)
@@ -114,6 +135,15 @@ class ListenerTransactionsTest {
                         .getFailure()
                         .rootCause()
                         .hasMessageContainingAll("@Transactional", "inbox"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Separate.class, Suspending.class, Joining.class})
+    void shouldRecogniseAHandlerThatLeavesTheTransaction(Class<?> handler) {
+        application.run(context -> assertThat(
+                        new SpringTransactions(context.getBeanFactory(), context.getBean(DataSource.class))
+                                .isLeftBy(handler.getDeclaredMethod("on", String.class)))
+                .isEqualTo(handler != Joining.class));
     }
 
     @ParameterizedTest

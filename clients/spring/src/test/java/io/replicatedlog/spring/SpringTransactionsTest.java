@@ -1,6 +1,7 @@
 package io.replicatedlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.postgres.messaging.Transactions;
@@ -62,6 +63,27 @@ class SpringTransactionsTest {
         assertThat(bills()).isEmpty();
 
         transactions.run(this::insert);
+        assertThat(bills()).containsExactly(1);
+    }
+
+    @Test
+    void shouldRollBackAfterAnError() {
+        assertThatThrownBy(() -> transactions.run(() -> {
+                    insert();
+                    throw new StackOverflowError();
+                }))
+                .isInstanceOf(StackOverflowError.class);
+
+        assertCannotJoin();
+    }
+
+    @Test
+    void shouldCommitEvenIfTheThreadHasAnotherTransaction() {
+        own.executeWithoutResult(outer -> {
+            assertThatCode(() -> transactions.run(this::insert)).doesNotThrowAnyException();
+            outer.setRollbackOnly();
+        });
+
         assertThat(bills()).containsExactly(1);
     }
 

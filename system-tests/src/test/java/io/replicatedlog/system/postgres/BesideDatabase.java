@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.Postgres;
-import io.replicatedlog.system.fixture.Postgres.Db;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterAll;
+import io.replicatedlog.system.fixture.WithPostgres;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,26 +17,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Gives each test an empty database, and an empty log with TLS and tokens. The commands know only a secondary. */
 @Timeout(240)
 @ExtendWith(SharedSecuredCluster.class)
-abstract class BesideDatabase {
-
-    static Postgres postgres;
+abstract class BesideDatabase extends WithPostgres {
 
     SecuredCluster cluster;
     LogClient log;
     DatabaseCommands commands;
-    Db db;
-
-    @BeforeAll
-    static void startDatabase() throws IOException {
-        postgres = new Postgres();
-    }
-
-    @AfterAll
-    static void stopDatabase() {
-        if (postgres != null) {
-            postgres.close();
-        }
-    }
 
     @BeforeEach
     void empty(SecuredCluster shared) {
@@ -48,7 +29,6 @@ abstract class BesideDatabase {
         commands = new DatabaseCommands(cluster, DatabaseCommands.secondaryOf(cluster));
         log = cluster.awaitPrimary().admin();
         assertThat(log.post("/api/test/clean", "").status()).isEqualTo(200);
-        db = postgres.newDatabase();
     }
 
     @AfterEach

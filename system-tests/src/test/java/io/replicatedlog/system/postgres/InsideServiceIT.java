@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The outbox and a mirror on a pool of one connection, which resets nothing and has no auto-commit. */
 class InsideServiceIT extends BesideDatabase {
@@ -35,6 +38,7 @@ class InsideServiceIT extends BesideDatabase {
             "SELECT name, setting FROM pg_settings WHERE source <> 'default' ORDER BY name";
 
     private final Semaphore free = new Semaphore(1, true);
+    private final Map<String, String> values = new HashMap<>();
     private Connection only;
     private ServiceJobs jobs;
     private LogClient client;
@@ -45,7 +49,7 @@ class InsideServiceIT extends BesideDatabase {
         session = Postgres.run(only, SESSION);
         only.setAutoCommit(false);
         only.setNetworkTimeout(Runnable::run, 123_000);
-        Map<String, String> values = Map.of(
+        values.putAll(Map.of(
                 "replicatedlog.client.nodes",
                 nodes,
                 "replicatedlog.client.ca-file",
@@ -61,7 +65,7 @@ class InsideServiceIT extends BesideDatabase {
                 "replicatedlog.mirror.orders.streams",
                 "order-*",
                 "replicatedlog.mirror.orders.create",
-                "" + creates);
+                "" + creates));
         ServiceSettings settings = ServiceSettings.of(name -> Optional.ofNullable(values.get(name)), values.keySet());
         client = ClientSettings.builder(settings).build();
         jobs = new ServiceJobs(settings, any -> proxy(DataSource.class, (pool, method, arguments) -> borrow()));
@@ -170,6 +174,34 @@ class InsideServiceIT extends BesideDatabase {
                 .contains("has refused 1 row", "outbox_lost lists 1 row"));
         db.sql("DELETE FROM outbox_lost; DELETE FROM outbox");
         soon().untilAsserted(() -> assertThat(jobs.problemsWith(client)).isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 7 days", "30d, 30 days"})
+    void shouldKeepSentRowsForAsLongAsItsSettingSays(String keep, String age) throws Exception {
+        db.sql(new Schema("outbox", "outbox").script() + DatabaseCommands.insert("order-1 old", "order-1 young")
+                + "UPDATE outbox SET sent_at = now() - interval '" + age + "' + (2 * id - 3) * interval '2 hours'");
+        values.put("replicatedlog.outbox.keep", keep);
+
+        start(DatabaseCommands.secondaryOf(cluster), true);
+
+        soon().until(() -> db.sql("SELECT FROM outbox").size() < 2);
+        assertThat(db.sql("SELECT message FROM outbox")).containsExactly("young");
+    }
+
+    @Test
+    void shouldPinItsOutboxButNeverMoveThePin() throws Exception {
+        values.put("replicatedlog.outbox.pin", "true");
+        start(DatabaseCommands.secondaryOf(cluster), true);
+        soon().until(() -> db.one("SELECT pinned_to FROM outbox_state").startsWith(db.name));
+        jobs.stop();
+        db.sql("UPDATE outbox_state SET pinned_to = 'production';" + DatabaseCommands.insert("order-1 masked"));
+
+        jobs.start();
+
+        soon().until(() -> jobs.problemsWith(client).toString().contains("is a copy")
+                || !DatabaseCommands.orders(log).isEmpty());
+        assertThat(DatabaseCommands.orders(log)).isEmpty();
     }
 
     private void awaitProblem(String text) {
