@@ -78,6 +78,15 @@ class ChangeAppendsTest {
     }
 
     @Test
+    void shouldNotRewindAMirrorToOtherStreams() {
+        cluster.append(NAME.positions(), "{'streams':'order','next':1,'mirror':true,'table':'t'}");
+        cluster.time.advance(100);
+
+        assertThatThrownBy(() -> new PositionChanges(log, NAME, cluster).rewind(end -> 0, Optional.of("other")))
+                .hasMessageContaining("is a mirror");
+    }
+
+    @Test
     void shouldNotRestoreTheReportOfAMirror() {
         long report = cluster.append(NAME.positions(), "{'streams':'order','next':1,'mirror':true,'table':'t'}");
         cluster.append(NAME.positions(), "{'deleted':true}");

@@ -159,6 +159,26 @@ class PositionChangesTest {
                 .hasMessageContaining("Retry or dismiss the entry at offset 0 first");
     }
 
+    @ParameterizedTest
+    @CsvSource({"499, retryOnly", "500, which is the limit"})
+    void shouldCountBothListsTowardsTheLimit(int closed, String result) {
+        String records = LongStream.range(0, closed)
+                .mapToObj(i -> Long.toString(sample.append(NAME.failed(), "{}")))
+                .collect(Collectors.joining(",", "[", "]"));
+        sample.append(NAME.positions(), position("next:4,closed:" + records));
+
+        assertThat(outcome("retry 1")).contains(result);
+    }
+
+    @Test
+    void shouldStartAGenerationIfARestoreReplacesALivePosition() {
+        long stored = sample.append(NAME.positions(), position("next:3,generation:2"));
+        sample.append(NAME.positions(), position("next:4,generation:2"));
+
+        assertThat(decide(changes -> changes.restore(stored)).after().generation())
+                .isEqualTo(3);
+    }
+
     @Test
     void shouldUndoADeletionWithAllButTheOwner() {
         String kept = "next:3,generation:2,failed:2,retried:7,closed:[8],retryOnly:[9],aside:[4],lostBelow:1";
@@ -208,12 +228,17 @@ class PositionChangesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 'erasures:1', because that is erased", "10, 'erasures:true', never sets an erasure aside"})
-    void shouldSetNeitherAnErasedEntryNorAnErasureAside(long offset, String member, String refusal) {
+    @CsvSource({
+        "3, erasures:1, because that is erased",
+        "10, erasures:true, never sets an erasure aside",
+        "10, erasures:1, has no entry at offset 10",
+        "4, erasures:true, '\"failed\":1'"
+    })
+    void shouldSetNeitherAnErasedEntryNorAnErasureAside(long offset, String member, String result) {
         sample.erase(3);
         sample.append(NAME.positions(), position("next:3," + member).replace("\"true\"", "true"));
 
-        assertThat(outcome("set-aside " + offset)).contains(refusal);
+        assertThat(outcome("set-aside " + offset)).contains(result);
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.runtime.ReadOnlyMode;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -405,6 +406,31 @@ class AppendPathsTest {
                 .isEqualTo("forbidden");
 
         assertThat(cluster.end()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldNotRefuseTheNameOfAMirrorForGoodWithoutAMajority() {
+        start();
+        cluster.append("consumer:m", "{'streams':'s','next':0,'mirror':true,'table':'t'}");
+        cluster.time.advance(100);
+        cluster.cutOff(cluster.primary);
+        String position = "{'data':{'streams':'s','next':0}}";
+
+        assertThat(send(
+                        Way.PRIMARY,
+                        request("streams/consumer:m", position, "If-Match: \"1\" & Replicated-Log-Forwarded: b")))
+                .isEqualTo("read-only");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRANSFER, true", "DISK, false"})
+    void shouldHoldAnAppendOnlyWhileTheLogIsBrieflyReadOnly(ReadOnlyMode.Cause cause, boolean isHeld) {
+        start();
+        ReadOnlyMode mode = cluster.primary.beans.get(ReadOnlyMode.class);
+        mode.enter(cause, "a test");
+        cluster.time.after(100, () -> mode.leave(cause));
+
+        assertThat(send(Way.ALONE, request("append", PLAIN, ""))).isEqualTo(isHeld ? "stored" : "read-only");
     }
 
     @Test
