@@ -180,6 +180,7 @@ class ArchiveLimitsTest {
         assertThat(read(folder.resolve("copy")).subList(0, 12))
                 .extracting(Entry::kind)
                 .containsOnly(kind);
+        assertThat(lines.get(0).startsWith("Left out: erasure 13")).isEqualTo(kind == Entry.Kind.MESSAGE);
     }
 
     /** The target has the entries from 3 to before 9. */

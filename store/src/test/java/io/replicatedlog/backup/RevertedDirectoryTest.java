@@ -21,6 +21,8 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RevertedDirectoryTest {
     private static final UUID FRESH = new UUID(9, 9);
@@ -41,7 +43,8 @@ class RevertedDirectoryTest {
 
     @Test
     void shouldChangeOnlyTheCompletenessForARefill() throws IOException {
-        Identity before = identity();
+        Identity before = identity().committed(2);
+        IdentityFile.create(disk, before);
 
         new RevertedDirectory(disk).markIncomplete(FRESH);
 
@@ -83,8 +86,9 @@ class RevertedDirectoryTest {
         assertThat(identity()).isEqualTo(before);
     }
 
-    @Test
-    void shouldNotRefillADivergedNodeButBeginANewLogFromIt() throws IOException {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 4_099, 7_919, 65_537, 1_000_003})
+    void shouldNotRefillADivergedNodeButBeginANewLogFromIt(long seed) throws IOException {
         Identity before = identity().withRecords(2);
         IdentityFile.create(disk, before);
         disk.replace(DivergenceFile.NAME, CheckedText.encode(DivergenceFile.format(Optional.of("at offset 1"))));
@@ -94,11 +98,8 @@ class RevertedDirectoryTest {
         assertThat(identity()).isEqualTo(before);
 
         new RevertedDirectory(disk).beginNewLog(FRESH);
-        for (int seed = 0; seed < 8; seed++) {
-            SimulatedDisk crashed = disk.copy();
-            crashed.crash(new Random(seed * 7_919L));
-            assertThat(DivergenceFile.read(crashed)).isEmpty();
-        }
+        disk.crash(new Random(seed));
+        assertThat(DivergenceFile.read(disk)).isEmpty();
         assertThat(identity()).isEqualTo(Identity.restored(FRESH, 2, 5).withRecords(2));
     }
 
@@ -113,6 +114,22 @@ class RevertedDirectoryTest {
         assertThatThrownBy(() -> new RevertedDirectory(disk).markIncomplete(FRESH))
                 .hasMessageContaining("first one of a new log");
         assertThat(identity()).isEqualTo(Identity.restored(FRESH, 2, 3));
+    }
+
+    /** Opening a log does not read its older segments. */
+    @Test
+    void shouldBeginNoLogFromADamagedOlderSegment() throws IOException {
+        try (SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(1024, 0))) {
+            for (int i = 0; i < 12; i++) {
+                SampleRecords.append(log, 3, "x".repeat(400));
+                log.force();
+            }
+        }
+        Identity before = identity();
+        disk.flip("0".repeat(20) + ".log", 8 * 300);
+
+        assertThatThrownBy(() -> new RevertedDirectory(disk).beginNewLog(FRESH)).hasMessageContaining("salvage");
+        assertThat(identity()).isEqualTo(before);
     }
 
     private void lead(URI... members) throws IOException {
