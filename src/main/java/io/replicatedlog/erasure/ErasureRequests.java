@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Checks and appends erasures at the primary. Each method may wait for the disk, and throws a {@link RequestRefusedException} if the
@@ -135,11 +136,12 @@ public final class ErasureRequests {
      * @param mayBeTrimmed also if only backups may have the messages: after a trim, or a restore of a part. They apply the erasure once they have it
      */
     public Checked ofStreams(String streams, Optional<Instant> until, boolean mayBeTrimmed) {
-        requireUnprotectedOrExpired(streams, until);
-        UUID logId = logId();
-        long before = until.map(time -> new TimeRange(Long.MIN_VALUE, time.toEpochMilli()).until(log, log.end()))
-                .orElseGet(log::end);
-        return checked(new Erasure(streams, before), until, mayBeTrimmed, logId);
+        return checked(
+                streams,
+                until,
+                mayBeTrimmed,
+                () -> until.map(time -> new TimeRange(Long.MIN_VALUE, time.toEpochMilli()).until(log, log.end()))
+                        .orElseGet(log::end));
     }
 
     /**
@@ -148,13 +150,13 @@ public final class ErasureRequests {
      * @param mayBeTrimmed as for {@link #ofStreams}
      */
     public Checked ofStreamsBefore(String streams, long before, boolean mayBeTrimmed) {
-        requireUnprotectedOrExpired(streams, Optional.empty());
-        UUID logId = logId();
-        long committed = shown.readers().end(ReadLevel.COMMITTED);
-        if (before > committed) {
-            throw RequestRefusedException.notCommitted(committed, "erase the entries below offset " + before);
-        }
-        return checked(new Erasure(streams, before), Optional.empty(), mayBeTrimmed, logId);
+        return checked(streams, Optional.empty(), mayBeTrimmed, () -> {
+            long committed = shown.readers().end(ReadLevel.COMMITTED);
+            if (before > committed) {
+                throw RequestRefusedException.notCommitted(committed, "erase the entries below offset " + before);
+            }
+            return before;
+        });
     }
 
     /** @throws OtherLogException unless the primary has this log */
@@ -165,8 +167,15 @@ public final class ErasureRequests {
         }
     }
 
-    private Checked checked(Erasure erasure, Optional<Instant> until, boolean mayBeTrimmed, UUID logId) {
-        String streams = erasure.streams();
+    /**
+     * The checks of every request to erase streams.
+     *
+     * @param before supplies {@link Erasure#before}, once the primary is known to be established
+     */
+    private Checked checked(String streams, Optional<Instant> until, boolean mayBeTrimmed, LongSupplier before) {
+        requireUnprotectedOrExpired(streams, until);
+        UUID logId = logId();
+        Erasure erasure = new Erasure(streams, before.getAsLong());
         Checked checked = new Checked(
                 erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), logId);
         if (!(mayBeTrimmed && erasure.before() > 0) && checked.copied.isEmpty() && !selections.hasMessage(erasure, 0)) {

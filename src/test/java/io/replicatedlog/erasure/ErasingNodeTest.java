@@ -40,7 +40,7 @@ class ErasingNodeTest extends LoneNode {
     private final SimulatedDisk disk = new SimulatedDisk();
 
     @Override
-    Disk disk() {
+    protected Disk disk() {
         return disk;
     }
 

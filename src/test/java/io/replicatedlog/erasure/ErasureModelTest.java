@@ -124,7 +124,7 @@ class ErasureModelTest {
         }
 
         @Override
-        Disk disk() throws IOException {
+        protected Disk disk() throws IOException {
             return new DirectoryDisk(folder.resolve(data));
         }
 

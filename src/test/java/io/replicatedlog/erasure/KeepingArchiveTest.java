@@ -25,7 +25,7 @@ class KeepingArchiveTest extends LoneNode {
     private ReadServer server;
 
     @Override
-    Disk disk() {
+    protected Disk disk() {
         return new SimulatedDisk(200_000);
     }
 

@@ -35,7 +35,7 @@ class KeepingNodeTest extends LoneNode {
     private final SimulatedDisk disk = new SimulatedDisk(200_000);
 
     @Override
-    Disk disk() {
+    protected Disk disk() {
         return disk;
     }
 
@@ -153,6 +153,24 @@ class KeepingNodeTest extends LoneNode {
                 .hasMessage("%s is \"%s\"; allowed: %s, because of %s=%s", property, value, allowed, KEEP, keep);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "replicatedlog.retention, 60s, 1",
+        "replicatedlog.retention-ms, 60000, 1",
+        "replicatedlog.retention-bytes, 60000, 0",
+        "replicatedlog.keep, 60s, 0"
+    })
+    void shouldTrimByAgeOnlyWithARetentionTime(String property, String value, long start) {
+        settings.put(property, value);
+        start();
+        append("order-1", "placed");
+
+        time.advance(MINUTE_MS);
+        assertThat(node.storage().log().start()).isZero();
+        time.advance(10_000);
+        assertThat(node.storage().log().start()).isEqualTo(start);
+    }
+
     @Test
     void shouldFreeAFullDiskAndRecordThatAfterwards() {
         settings.put("replicatedlog.segment-bytes", "4096");
@@ -227,6 +245,10 @@ class KeepingNodeTest extends LoneNode {
         "audit-*=7y, audit-*, 6, false",
         "a*=7y, audit-*, 9, false",
         "audit-1=7y, audit-*, 9, false",
+        "'audit-*=7y,audit-1*=9y', audit-*, 9, true",
+        "'audit-*=9y,audit-1*=7y', audit-*, 7, false",
+        "'audit-*=7y,a*=9y', a*, 7, true",
+        "'a*=7y,audit-1=7y', a*, 9, false",
         "'audit-*=7y,audit-1*=9y', audit-*, 7, false",
         "'audit-*=7y,audit-2*=9y', audit-1, 7, true"
     })

@@ -42,19 +42,19 @@ import java.util.concurrent.Executor;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** The base of tests with one node that has files, in virtual time. */
-abstract class LoneNode {
+public abstract class LoneNode {
 
     static final ErasureRequests.Cause CAUSE = new ErasureRequests.Cause("request \"4711\"", "alice");
 
-    final Map<String, String> settings =
+    protected final Map<String, String> settings =
             new HashMap<>(Map.of("replicatedlog.nodes", "http://a:1", "replicatedlog.advertised-url", "http://a:1"));
-    ManualTime time;
-    volatile ReplicatedLogNode node;
+    protected ManualTime time;
+    protected volatile ReplicatedLogNode node;
 
     /** The disk for the next start. */
-    abstract Disk disk() throws IOException;
+    protected abstract Disk disk() throws IOException;
 
-    void start() {
+    protected void start() {
         build();
         node.start();
         time.advance(5_000);
@@ -110,7 +110,7 @@ abstract class LoneNode {
         }
     }
 
-    long append(String stream, String message) {
+    protected long append(String stream, String message) {
         return append(stream, message, Map.of());
     }
 
@@ -136,19 +136,19 @@ abstract class LoneNode {
                 .offset();
     }
 
-    <T> T finish(CompletionStage<T> stage) {
+    protected <T> T finish(CompletionStage<T> stage) {
         time.advance(0);
         assertThat(stage).isCompleted();
         return stage.toCompletableFuture().join();
     }
 
-    List<String> messages(String stream) {
+    protected List<String> messages(String stream) {
         return entries(node.streams().named(stream)).stream()
                 .map(Entry::message)
                 .toList();
     }
 
-    static List<Entry> entries(EntrySource source) {
+    protected static List<Entry> entries(EntrySource source) {
         return source.page(0, 1_000, Long.MAX_VALUE).entries();
     }
 
@@ -156,7 +156,7 @@ abstract class LoneNode {
         finish(node.erasures().ofStreams(streams, Optional.empty(), false).append(CAUSE));
     }
 
-    void assertRefused(Reason reason, ThrowingCallable request) {
+    protected void assertRefused(Reason reason, ThrowingCallable request) {
         time.advance(0);
         assertThatThrownBy(request)
                 .isInstanceOfSatisfying(

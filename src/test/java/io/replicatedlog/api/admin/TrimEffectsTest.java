@@ -1,0 +1,50 @@
+package io.replicatedlog.api.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.consumers.ConsumerLog;
+import io.replicatedlog.erasure.LoneNode;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.disk.SimulatedDisk;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TrimEffectsTest extends LoneNode {
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    @Override
+    protected Disk disk() {
+        return disk;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, '', ''", "2, audit-*, ''", "3, audit-*, billing", "4, audit-* ledger, billing"})
+    void shouldNameTheProtectedStreamsAndTheConsumersThatLoseEntries(long before, String protect, String consumers) {
+        start();
+        List.of("ledger-2", "audit-2", "order-1", "ledger", "audit-1").forEach(stream -> append(stream, stream));
+        append("consumer:billing", "{\"streams\":\"order-*\",\"next\":0}");
+
+        TrimEffects effects = effects(before, "audit-*", "led", "ledger");
+
+        assertThat(String.join(" ", effects.protect())).isEqualTo(protect);
+        assertThat(String.join(" ", effects.consumers())).isEqualTo(consumers);
+        assertThat(effects.isComplete()).isTrue();
+    }
+
+    @Test
+    void shouldFindAProtectedStreamBehindTheFirstPageOfNames() {
+        start();
+        append("audit-z", "old");
+        IntStream.range(0, 1_000).forEach(i -> append("audit-" + i, "new " + i));
+
+        assertThat(effects(1, "audit-*")).isEqualTo(new TrimEffects(List.of("audit-*"), List.of(), true));
+    }
+
+    private TrimEffects effects(long before, String... rules) {
+        return TrimEffects.of(before, List.of(rules), new ConsumerLog(node.shown(), node.streams()), time);
+    }
+}
