@@ -4,6 +4,7 @@ import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static java.util.logging.Level.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Holds.Hold;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
@@ -17,6 +18,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A primary with two secondaries and a limited log. */
 class RetentionTest {
@@ -61,6 +64,37 @@ class RetentionTest {
         assertThat(node.log.start()).as("the minimum that is kept").isEqualTo(2);
         keeps(OptionalLong.of(one), NONE).run();
         assertThat(node.log.start()).isEqualTo(3);
+    }
+
+    /** The four entries are 4, 3, 2 and 1 seconds old. An empty cell is no limit, or no guard. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # entries | ms   | keep | held | start
+            3         | 1500 |      |      | 3
+            1         | 3500 |      |      | 3
+            1         |      | 3s   |      | 2
+                      | 1500 | 3s   |      | 2
+            1         |      |      | 1    | 1
+                      | 1500 |      | 1    | 1
+            1         | 1500 | 3s   | 1    | 1
+            1         | 1500 | 4s   | 2    | 1
+            """)
+    void shouldTrimByEitherLimitButPassNoGuard(Long entries, Long ms, String keep, Long held, long start) {
+        for (String message : List.of("a", "b", "c", "d")) {
+            append(message);
+            node.time.advance(1_000);
+        }
+        if (held != null) {
+            node.log.holds().take(() -> false).advance(held);
+        }
+        Retention.Limits limits = new Retention.Limits(
+                entries == null ? NONE : OptionalLong.of(entries * node.log.sizeInBytes() / 4),
+                ms == null ? NONE : OptionalLong.of(ms));
+        MinimumAge age = new MinimumAge(Optional.ofNullable(keep).map(Age::of), node.log, node.primary, node.time);
+
+        new Retention(node.log, node.primary, limits, age, Note.inMemory(), node.time).run();
+
+        assertThat(node.log.start()).isEqualTo(start);
     }
 
     @Test

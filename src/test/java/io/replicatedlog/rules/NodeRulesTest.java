@@ -29,6 +29,10 @@ class NodeRulesTest {
             create-log=true           | ''                          | ''
             retention=1h              | retention-ms=3600000        | ''
             retention=1h              | retention=2h                | retention
+            retention-bytes=5000      | retention-bytes=6000        | retention
+            protect=a                 | protect=a*                  | protect
+            expire=a=1d               | expire=a=2d                 | expire
+            expire=a=1d               | expire=b=1d                 | expire
             keep=90d                  | keep=forever                | keep
             keep=90d create-log=false | ''                          | keep create-log
             ''                        | keep=90d create-log=false   | keep create-log
@@ -89,7 +93,7 @@ class NodeRulesTest {
     private NodeRules node(String settings) {
         Map<String, String> values = Stream.of(settings.split(" "))
                 .filter(setting -> !setting.isEmpty())
-                .map(setting -> setting.split("="))
+                .map(setting -> setting.split("=", 2))
                 .collect(Collectors.toMap(pair -> "replicatedlog." + pair[0], pair -> pair[1]));
         return new NodeRules(
                 new NodeConfigReader(name -> Optional.ofNullable(values.get(name)), 1 << 30, type -> false).read(),

@@ -106,6 +106,18 @@ class StreamRulesTest {
         assertThat(rules("audit-*", "audit-*=1m").expire()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'a*=1d,a*=2d'", "'a*=2d,a*=1d'"})
+    void shouldTakeTheShorterOfTwoRulesForTheSameStreams(String expire) {
+        assertThat(rules("", expire).expire()).hasToString("[a*=1d]");
+    }
+
+    @Test
+    void shouldProtectTheRecordsOfTrimsOnlyBesideKeep() {
+        assertThat(kept("").protectionIn("log:trims")).isPresent();
+        assertThat(rules("audit-*", "").protectionIn("log:trims")).isEmpty();
+    }
+
     @Test
     void shouldWarnOfEachRuleInMinutes() {
         assertThat(kept("audit-*=7y,cart-*=6m,session-*=1800s").warnings())

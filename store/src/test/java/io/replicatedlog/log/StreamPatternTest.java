@@ -28,6 +28,10 @@ class StreamPatternTest {
         "a*, ab*, true, true",
         "ab*, a*, false, true",
         "a, a*, false, true",
+        "a*, a, true, true",
+        "a, a, true, true",
+        "a, ab, false, false",
+        "a, ab*, false, false",
         "a*, b*, false, false",
         "c*, consumer:*, false, false"
     })

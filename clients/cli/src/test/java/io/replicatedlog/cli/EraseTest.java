@@ -8,6 +8,7 @@ import io.replicatedlog.cli.entries.ExportedEntry;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,54 @@ class EraseTest {
                         starting.url() + " did not answer");
         assertThat(sent())
                 .containsExactly("{\"streams\":\"mail-*\",\"until\":\"2026-09-01T00:00:00Z\",\"reason\":\"4711\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            --offset 0                | {'offset':0,'reason':''}
+            --offset 9 --trimmed      | {'offset':9,'reason':'','trimmed':true}
+            --offset 9 --log-id ID    | {'offset':9,'logId':'ID','reason':''}
+            a --log-id ID             | {'streams':'a','logId':'ID','reason':''}
+            a --trimmed               | {'streams':'a','reason':'','trimmed':true}
+            --offset 9 --dry-run      | {'offset':9,'reason':'','dryRun':true}
+            a --dry-run --yes --json  | {'streams':'a','reason':'','dryRun':true}
+            consumer:a --dry-run      | {'streams':'consumer:a','reason':'','dryRun':true}
+            """)
+    void shouldSendOneRequestWithEachOption(String arguments, String body) {
+        String id = new UUID(1, 1).toString();
+        primary.on("/erase", 200, body.contains("dryRun") ? PREVIEW : ERASED);
+
+        box.succeed("erase " + arguments.replace("ID", id));
+
+        assertThat(sent()).containsExactly(body.replace("ID", id).replace('\'', '"'));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--offset -1, at least 0", "--offset 10 --log-id ID, is not committed", "--yes, Give either"})
+    void shouldSendNothingForAnEntryThatCannotBeMeant(String arguments, String cause) {
+        String id = new UUID(1, 1).toString();
+        try (StubNode node = new StubNode()) {
+            box.url = node.on("/cluster", 200, "{'role':'PRIMARY','logId':'" + id + "','committed':10}")
+                    .url();
+
+            assertThat(run("erase " + arguments.replace("ID", id)).err()).contains(cause);
+            assertThat(node.requests).noneMatch(request -> request.line().startsWith("POST"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"403, forbidden", "409, " + AdminCalls.CANNOT_ERASE})
+    void shouldNeitherAskNorPromiseWhatTheNodeRefuses(int status, String type) {
+        primary.on("/erase", status, "{'type':'" + type + "','detail':'refused'}");
+
+        assertThat(box.onTerminal("y", "erase", "a")).contains("refused").doesNotContain("[y/N]");
+        assertThat(sent()).singleElement().asString().endsWith("\"dryRun\":true}");
+        for (String line : List.of("erase a --dry-run", "erase a --wait", "erase --offset 3 --wait")) {
+            assertThat(run(line))
+                    .as(line)
+                    .extracting(Result::status, Result::out)
+                    .containsExactly(1, "");
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +23,19 @@ class TrimIT {
     void shouldTrimEveryNodeAndEraseTheMessages(LibertyCluster cluster) {
         appendFive(cluster);
         LogClient secondary = cluster.secondary(1).client();
+
+        assertThat(secondary
+                        .post("/api/v1/trim", "{\"before\":5,\"dryRun\":true}")
+                        .body())
+                .startsWith("{\"start\":0,\"entries\":5,");
+        for (String unclear : List.of("{}", "{'before':5,'dryrun':true}", "{'before':5,'dryRun':'true'}")) {
+            assertThat(secondary
+                            .post("/api/v1/trim", unclear.replace('\'', '"'))
+                            .status())
+                    .as(unclear)
+                    .isEqualTo(400);
+        }
+        assertThat(cluster.primary().client().cluster().getInt("start")).isZero();
 
         assertThat(trim(secondary, 3).json().getInt("start")).isEqualTo(3);
         assertThat(trim(secondary, 1).json().getInt("start")).isEqualTo(3);
