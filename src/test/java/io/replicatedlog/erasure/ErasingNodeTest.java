@@ -14,6 +14,7 @@ import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.primary.AppendStreams;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
@@ -29,10 +30,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node with files, in virtual time, from the request to the bytes on its disk. */
 class ErasingNodeTest extends LoneNode {
@@ -213,6 +217,45 @@ class ErasingNodeTest extends LoneNode {
         append("customer-1", "a secret");
 
         assertRefused(Reason.CANNOT_ERASE, () -> erase("customer-1"));
+    }
+
+    @Test
+    void shouldNotConfirmAnErasureThatIsNotCommitted() {
+        start();
+        append("customer-1", "a secret");
+        CompletionStage<?> erased =
+                node.erasures().ofStreams("customer-1", Optional.empty(), false).append(CAUSE);
+
+        node.primaryLog().stepDown("over");
+        time.advance(0);
+
+        assertThatThrownBy(() -> erased.toCompletableFuture().getNow(null)).hasCauseInstanceOf(InDoubtException.class);
+    }
+
+    @Test
+    void shouldEraseACopyThatIsMadeAfterTheErasure() {
+        start();
+        append("customer-1", "a secret");
+        append("customer-2", "kept");
+        erase("customer-1");
+        String kept = "{\"stream\":\"customer-2\",\"offset\":1}";
+        append("failed:mailer", "{\"stream\":\"customer-1\",\"offset\":0,\"message\":\"a secret\"}");
+        append("failed:mailer", kept);
+
+        time.advance(2_000);
+
+        assertThat(messages("failed:mailer")).containsExactly(kept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mail-1, false, true", "mail-2, true, true", "mail-2, false, false"})
+    void shouldExpireOnlyWhatTheLogOrAnArchiveHas(String stream, boolean isTrimmed, boolean isAppended) {
+        start();
+        append("mail-1", "old");
+
+        assertThat(node.erasures().expire(new Erasure(stream, 1), 0, isTrimmed, "expired"))
+                .isEqualTo(isAppended);
+        assertThat(node.storage().log().end()).isEqualTo(isAppended ? 2 : 1);
     }
 
     @Test

@@ -128,6 +128,50 @@ class ExpiredEntriesTest {
         }
     }
 
+    /** After the jump, the first entry seems to have expired 12 hours ago. Only a jump of up to a day is believed. */
+    @ParameterizedTest
+    @CsvSource({"24, false, 1", "25, false, 0", "24, true, 1", "25, true, 0"})
+    void shouldNotTrimByAClockThatJumpsBeyondTheTolerance(int jumpHours, boolean isNewEpoch, long start) {
+        SamplePrimary node = new SamplePrimary(log).establish(new Epoch(LOG_ID, 1));
+        node.time.advance(DAY_MS);
+        Retention retention = retention(node);
+        commitOne(node);
+        retention.run();
+        node.time.advance(KEPT_MS + (12 - jumpHours) * HOUR_MS);
+
+        node.time.setWallClock(node.time.wallClockMs() + jumpHours * HOUR_MS);
+        if (isNewEpoch) {
+            node.primary.stepDown("over");
+            node.establish(new Epoch(LOG_ID, 2));
+        }
+        commitOne(node);
+        retention.run();
+
+        assertThat(log.start()).isEqualTo(start);
+    }
+
+    @Test
+    void shouldKeepAYoungEntryOfAClockThatWasBehindAfterAnExpiredOne() {
+        SamplePrimary node = new SamplePrimary(log).establish(new Epoch(LOG_ID, 1));
+        node.time.setWallClock(DAY_0_MS);
+        Retention retention = retention(node);
+        commitOne(node);
+        retention.run();
+        node.time.advance(KEPT_MS + HOUR_MS);
+        node.time.setWallClock(DAY_0_MS - 365 * DAY_MS);
+        commitOne(node);
+        node.time.setWallClock(DAY_0_MS + KEPT_MS + HOUR_MS);
+
+        retention.run();
+
+        assertThat(log.start()).isOne();
+    }
+
+    private void commitOne(SamplePrimary node) {
+        node.append("entry", 1);
+        node.acknowledge(1, node.primary.currentEpoch().orElseThrow(), log.end());
+    }
+
     @Test
     void shouldKeepARecentBackupForTheRetentionTimeAfterItsRestore() {
         store("0..0");
