@@ -7,6 +7,7 @@ import io.replicatedlog.log.Age;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.retention.MinimumAge.Allowed;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,16 @@ class MinimumAgeTest {
 
         assertThat(age.allowed(2).offset()).isEqualTo(2);
         assertThat(age.allowed(1).offset()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldFindTheFirstYoungEntryBehindManyPages() {
+        for (int i = 0; i < 2_500; i++) {
+            node.log.append(1, node.time.wallClockMs() + (i == 2_100 ? 1 : 0), new byte[0], List.of(new byte[1]));
+        }
+        node.time.advance(60_000);
+
+        assertThat(age.allowed(2_500)).isEqualTo(new Allowed(2_100, true));
     }
 
     @Test
