@@ -140,7 +140,7 @@ public class ReplicationBean {
 
             @Override
             public void rewrote(int bytes) {
-                directory.rest(bytes, config.storage().erase().bytesPerSecond());
+                directory.rewrote(bytes);
             }
 
             @Override

@@ -12,6 +12,7 @@ import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
@@ -24,20 +25,33 @@ import io.replicatedlog.tracing.Tracing;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Appends to a primary in memory whose secondaries do not answer. */
 class ReplicatedLogNodeTest {
 
     private static final UUID ID = new UUID(1, 1);
 
-    private final NodeConfig config = new NodeConfigReader(name -> Optional.empty(), 1 << 30, name -> false).read();
+    /** No two limits are equal, so that one cannot stand in for another. */
+    private static final Map<String, String> LIMITS = Map.of(
+            "replicatedlog.max-waiting-appends", "2",
+            "replicatedlog.max-readers", "3",
+            "replicatedlog.idempotency-entries", "5",
+            "replicatedlog.idempotency-ms", "600",
+            "replicatedlog.max-wait-ms", "700");
+
+    private final NodeConfig config =
+            new NodeConfigReader(name -> Optional.ofNullable(LIMITS.get(name)), 1 << 30, name -> false).read();
     private final ManualTime time = new ManualTime();
     private final ReadOnlyMode readOnlyMode = new ReadOnlyMode();
     private final ReplicatedLogNode node = new ReplicatedLogNode(
@@ -89,7 +103,7 @@ class ReplicatedLogNodeTest {
         CompletableFuture<Outcome> unlimited = append("a", 3, OptionalInt.empty());
         CompletableFuture<Outcome> patient = append("b", 3, OptionalInt.of(Integer.MAX_VALUE));
 
-        time.advance(config.bounds().maxWaitMs() - 1L);
+        time.advance(699);
         assertThat(unlimited).isNotDone();
         assertThat(patient).isNotDone();
         time.advance(1);
@@ -107,6 +121,39 @@ class ReplicatedLogNodeTest {
         append("a", 1, OptionalInt.empty());
 
         assertThat(reader).isDone();
+    }
+
+    @Test
+    void shouldLimitTheAppendsThatWait() {
+        append("a", 3, OptionalInt.empty());
+        append("b", 3, OptionalInt.empty());
+
+        assertThatThrownBy(() -> append("c", 3, OptionalInt.empty())).isInstanceOf(RequestRefusedException.class);
+        assertThat(node.storage().log().end()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldLimitTheReadersThatWait() {
+        for (int i = 0; i < 3; i++) {
+            assertThat(node.readers().await(ReadLevel.LOCAL, 0)).isNotDone();
+        }
+
+        assertThatThrownBy(() -> node.readers().await(ReadLevel.LOCAL, 0)).isInstanceOf(TooManyReadersException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 599, true", "5, 0, false", "0, 601, false"})
+    void shouldRememberAKeyWithinBothLimits(int laterEntries, long laterMs, boolean isRemembered) {
+        Append keyed = new Append("key", List.of("once".getBytes(UTF_8)), new WriteQuorum(1), OptionalLong.empty());
+        node.intake().append(keyed, OptionalInt.empty());
+        for (int i = 0; i < laterEntries; i++) {
+            append("later", 1, OptionalInt.empty());
+        }
+        time.advance(laterMs);
+
+        node.intake().append(keyed, OptionalInt.empty());
+
+        assertThat(node.storage().log().end()).isEqualTo(laterEntries + (isRemembered ? 1 : 2));
     }
 
     private CompletableFuture<Outcome> append(String message, int w, OptionalInt timeoutMs) {

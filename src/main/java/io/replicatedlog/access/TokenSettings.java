@@ -89,9 +89,8 @@ public final class TokenSettings {
         new TokenSettings(settings);
     }
 
-    /** The name of the cookie with the token; empty if the token is in {@code Authorization}. */
-    public Optional<String> cookie() {
-        return cookie;
+    public TokenPlace tokenPlace() {
+        return new TokenPlace(cookie);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.replicatedlog.api;
 
 import static io.replicatedlog.primary.ReplicationMeters.described;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.access.AccessRefusedException;
 import io.replicatedlog.access.AccessRefusedException.Reason;
@@ -9,6 +8,7 @@ import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Revocations;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.access.TokenCheck;
+import io.replicatedlog.access.TokenPlace;
 import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.log.StreamName;
@@ -39,7 +39,6 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.UriInfo;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.annotation.Annotation;
-import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +66,6 @@ public class ClientAccess implements DynamicFeature {
 
     private static final Logger LOG = Logger.getLogger(ClientAccess.class.getName());
 
-    private static final String SCHEME = "Bearer";
     private static final long FIRST_FETCH_MS = 5_000;
     private static final String ENDING = "replicatedlog.token.remaining.seconds";
     private static final long ENDING_PERIOD_MS = 5_000;
@@ -94,7 +92,7 @@ public class ClientAccess implements DynamicFeature {
 
     private final OnceAMinute<Reason> logged = new OnceAMinute<>();
 
-    private Optional<String> cookie;
+    private TokenPlace place;
     private Revocations revocations;
 
     /** Set at the start, before the server accepts requests; {@code null} without client authentication. */
@@ -110,7 +108,7 @@ public class ClientAccess implements DynamicFeature {
         }
         if (config.access().clientAuthentication()) {
             TokenSettings given = new TokenSettings(Settings.of(settings));
-            cookie = given.cookie();
+            place = given.tokenPlace();
             revocations = config.access()
                     .revokedFile()
                     .map(file -> Revocations.follow(file, threads))
@@ -225,39 +223,9 @@ public class ClientAccess implements DynamicFeature {
     }
 
     private String token(ContainerRequestContext request) {
-        Optional<String> token = cookie.isPresent()
-                ? Optional.ofNullable(request.getCookies().get(cookie.get())).map(Cookie::getValue)
-                : Optional.ofNullable(request.getHeaderString(HttpHeaders.AUTHORIZATION))
-                        .map(ClientAccess::withoutScheme);
-        return token.filter(text -> !text.isEmpty())
-                .orElseThrow(() -> new AccessRefusedException(
-                        Reason.MISSING_TOKEN,
-                        "Send a valid token: "
-                                + cookie.map(name -> "Cookie: " + name + "=…").orElse("Authorization: Bearer …")));
-    }
-
-    /** A token alone counts too, and so does the password of Basic authentication. Empty for another scheme. */
-    private static String withoutScheme(String authorization) {
-        int space = authorization.indexOf(' ');
-        if (space < 0) {
-            return SCHEME.equalsIgnoreCase(authorization) ? "" : authorization;
-        }
-        String scheme = authorization.substring(0, space);
-        String credentials = authorization.substring(space).strip();
-        if ("Basic".equalsIgnoreCase(scheme)) {
-            return password(credentials);
-        }
-        return SCHEME.equalsIgnoreCase(scheme) ? credentials : "";
-    }
-
-    /** A token has no colon, but a user name may have one. */
-    private static String password(String credentials) {
-        try {
-            String pair = new String(Base64.getDecoder().decode(credentials), UTF_8);
-            return pair.substring(pair.lastIndexOf(':') + 1).strip();
-        } catch (IllegalArgumentException e) {
-            return "";
-        }
+        return place.token(
+                Optional.ofNullable(request.getHeaderString(HttpHeaders.AUTHORIZATION)),
+                name -> Optional.ofNullable(request.getCookies().get(name)).map(Cookie::getValue));
     }
 
     /** Senders hide refusals, so the operator must see them here. A browser's first request has no token. */

@@ -15,9 +15,9 @@ import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.StorageConfig;
-import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Progress;
+import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,14 +39,14 @@ public final class DataDirectory implements AutoCloseable {
     private static final long KEPT_FILES_PERIOD_MS = 5_000;
 
     private final NodeConfig config;
-    private final NodeThreads threads;
+    private final Scheduler threads;
     private final Function<Member, Peer> peers;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Progress opening = new Progress("segments", 0);
     private Storage storage;
 
     /** @param peers the other nodes, which supply entries for repairs */
-    public DataDirectory(NodeConfig config, NodeThreads threads, Function<Member, Peer> peers) {
+    public DataDirectory(NodeConfig config, Scheduler threads, Function<Member, Peer> peers) {
         this.config = config;
         this.threads = threads;
         this.peers = peers;
@@ -74,8 +74,8 @@ public final class DataDirectory implements AutoCloseable {
             storage.report(); // only reports: a repair may wait for other nodes
             threads.every(WATCH_PERIOD_MS, storage::watch);
             threads.every(WATCH_PERIOD_MS, storage::check);
-            threads.execute(this::scrub);
-            threads.execute(storage::findKeptFiles);
+            threads.after(0, this::scrub);
+            threads.after(0, storage::findKeptFiles);
             threads.every(KEPT_FILES_PERIOD_MS, storage::findKeptFiles);
         });
     }
@@ -95,8 +95,13 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Limits the speed of a rewrite for erasures, which has just read these bytes. */
+    public void rewrote(int bytes) {
+        rest(bytes, config.storage().erase().bytesPerSecond());
+    }
+
     /** Limits the speed of a task that has just read these bytes. Returns at once when the node stops. */
-    public void rest(int bytesRead, long bytesPerSecond) {
+    private void rest(int bytesRead, long bytesPerSecond) {
         try {
             stopped.await(1_000L * bytesRead / bytesPerSecond, MILLISECONDS);
         } catch (InterruptedException e) {

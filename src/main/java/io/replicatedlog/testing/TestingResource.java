@@ -18,7 +18,6 @@ import io.replicatedlog.protocol.RestClients;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
-import io.replicatedlog.settings.Keep;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
@@ -43,6 +42,7 @@ import java.io.StringReader;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -101,15 +101,9 @@ public class TestingResource {
     @Path("/clean")
     public Response clean(@HeaderParam(HttpHeaders.AUTHORIZATION) String authorization, InputStream body)
             throws IOException {
-        if (config.storage().keep().isPresent()) {
-            return Problem.response(
-                    ProblemType.CANNOT_TRIM,
-                    "The log cannot be emptied: this node has "
-                            + Keep.describe(config.storage().keep().get()));
-        }
-        if (config.forbidsEmptyLog()) {
-            return Problem.response(
-                    ProblemType.CANNOT_TRIM, "The log cannot be emptied: this node has " + NodeConfig.NO_NEW_LOG);
+        Optional<String> guard = config.settingAgainstEmptying();
+        if (guard.isPresent()) {
+            return Problem.response(ProblemType.CANNOT_TRIM, "The log cannot be emptied: this node has " + guard.get());
         }
         Cleaned cleaned = new Cleaned(
                 leadership.role().name(), leads() ? cleanCluster(authorization) : cleanThisNode(text(body)));

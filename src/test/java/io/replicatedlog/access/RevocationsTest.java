@@ -83,6 +83,25 @@ class RevocationsTest {
         }
     }
 
+    @Test
+    void shouldAdmitATokenAgainOnceItsLineStaysRemoved() throws IOException {
+        Files.writeString(file, "orders\n");
+        Revocations revoked = Revocations.follow(file, time);
+
+        Files.writeString(file, "\n");
+        time.advance(4_000);
+
+        assertThat(revoked.has(caller("orders", ""))).isFalse();
+    }
+
+    /** A list that was cut off would admit the tokens at its end. */
+    @Test
+    void shouldRejectAListAboveTheSizeLimit() throws IOException {
+        Files.writeString(file, "x".repeat(8 << 20) + "\norders");
+
+        assertThatThrownBy(() -> Revocations.read(file)).hasMessageContaining("larger than");
+    }
+
     private static Caller caller(String name, String id) {
         return new Caller(name, Set.of(), Rights.ALL, id, 0);
     }

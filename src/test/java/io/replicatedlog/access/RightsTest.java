@@ -1,7 +1,9 @@
 package io.replicatedlog.access;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.log.StreamPattern;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +61,7 @@ class RightsTest {
             log-reader:* log-consumer:*                              | ''        |
             log-consumer:billing                                     | consumer: | consumer:
             log-writer                                               | order-    | order-
+            log-reader                                               | ''        |
             """)
     void shouldAllowAPrefixOnlyIfItMayReadAllOfItsStreams(String roles, String prefix, String unreadable) {
         assertThat(rights(roles).unreadable(prefix)).isEqualTo(Optional.ofNullable(unreadable));
@@ -87,6 +90,65 @@ class RightsTest {
 
         assertThat(rights.hasAnyRole()).isFalse();
         assertThat(rights.malformed()).containsExactly(role);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            customer-1   | customer-1       | true
+            customer-1   | customer-1*      | false
+            customer-1   | customer-12      | false
+            customer-1*  | customer-1       | true
+            customer-1*  | customer-1*      | true
+            customer-1*  | customer-12*     | true
+            customer-1*  | customer-*       | false
+            customer-1*  | customer-2       | false
+            customer-1*  | ''               | false
+            *            | ''               | false
+            *            | consumer:billing | false
+            c*           | consumer:*       | false
+            consumer:*   | consumer:b*      | true
+            """)
+    void shouldAllowAPatternOnlyIfTheRoleCoversAllOfItsStreams(String granted, String wanted, boolean isAllowed) {
+        StreamPattern pattern = StreamPattern.of(wanted);
+
+        assertThat(rights("log-eraser:" + granted).erases(wanted)).isEqualTo(isAllowed);
+        assertThat(rights("log-reader:" + granted).readsAll(pattern)).isEqualTo(isAllowed);
+        assertThat(rights("log-reader:" + granted + " log-writer log-trimmer log-backup")
+                        .erases(wanted))
+                .isFalse();
+        assertThat(rights("log-eraser:" + granted + " log-writer").readsAll(pattern))
+                .isFalse();
+        assertThat(List.of(rights("log-eraser"), rights("log-admin"))).allMatch(rights -> rights.erases(wanted));
+        assertThat(rights("log-reader").readsAll(pattern)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            log-reader              | true  | false | false | *
+            log-reader:a            | true  | false | false | a
+            log-reader:b* log-reader:a log-reader:bc* | true | false | false | a b*
+            log-reader:consumer:*   | true  | false | false | consumer:*
+            log-writer              | false | true  | false | ''
+            log-writer:a*           | false | true  | false | ''
+            log-consumer:a          | true  | true  | false | consumer:a failed:a
+            log-eraser              | false | false | true  | ''
+            log-eraser:a            | false | false | true  | ''
+            log-trimmer             | false | false | false | ''
+            log-backup              | false | false | false | ''
+            log-admin               | true  | true  | true  | *
+            """)
+    void shouldGrantOnlyTheKindOfARole(String roles, boolean reads, boolean writes, boolean erases, String readable) {
+        Rights rights = rights(roles);
+
+        assertThat(List.of(rights.readsSome(), rights.writesSome(), rights.erasesSome(), rights.hasAnyRole()))
+                .containsExactly(reads, writes, erases, true);
+        assertThat(rights.readablePatterns().stream()
+                        .map(StreamPattern::toString)
+                        .collect(joining(" ")))
+                .isEqualTo(readable);
+        for (String role : List.of(Rights.TRIMMER, Rights.BACKUP, Rights.ADMIN)) {
+            assertThat(rights.has(role)).as(role).isEqualTo(role.equals(roles) || Rights.ADMIN.equals(roles));
+        }
     }
 
     private static Rights rights(String roles) {

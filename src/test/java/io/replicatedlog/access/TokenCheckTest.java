@@ -101,6 +101,21 @@ class TokenCheckTest {
             "iss":"me","sub":"a","exp":2000000,"iat":1000301    | token.age=60                  | not valid before
             "iss":"me","sub":"a","exp":2000000,"iat":999900     | token.age=60                  |
             "iss":"me","sub":"a","exp":2000000,"iat":999000     | token.age=60                  | expired
+            "iss":"me","sub":"a","exp":999000,"iat":998000      | token.age=86400               | expired
+            "iss":"me","sub":"a","exp":2000000,"iat":999641     | token.age=60                  |
+            "iss":"me","sub":"a","exp":2000000,"iat":999640     | token.age=60                  | expired
+            "iss":"me","sub":"a","exp":2000000,"iat":1          |                               |
+            "iss":"me","sub":"a","exp":2000000,"iat":1000301    |                               | not valid before
+            "iss":"me","sub":"a","exp":2000000,"iat":1,"nbf":1000301 |                          | not valid before
+            "iss":"me","sub":"a","exp":2000000,"iat":1000301,"nbf":1 |                          | not valid before
+            "iss":"me","sub":"a","exp":2000000,"nbf":1000001    | clock.skew=0                  | not valid before
+            "iss":"me","sub":"a","exp":999991                   | clock.skew=10                 |
+            "iss":"me","sub":"a","exp":999990                   | clock.skew=10                 | expired
+            "iss":"you","sub":"a","exp":1000001                 | issuer=ALL_ISSUERS            |
+            "sub":"a","exp":1000001                             | issuer=ALL_ISSUERS            | MP_JWT_VERIFY_ISSUER
+            "iss":"me","sub":"a","exp":1000001,"aud":"x"        | audiences=ALL_AUDIENCES       |
+            "iss":"me","sub":"a","exp":1000001                  | publickey.algorithm=RS256     |
+            "iss":"me","sub":"a","exp":1000001                  | publickey.algorithm=FROM_HEADER |
             "iss":"me","sub":"a","exp":2000000                  | token.age=60                  | no iat
             "iss":"me/","sub":"a","exp":1000001                 |                               | MP_JWT_VERIFY_ISSUER
             "sub":"a","exp":1000001                             |                               | MP_JWT_VERIFY_ISSUER
@@ -152,6 +167,11 @@ class TokenCheckTest {
         assertThatThrownBy(() ->
                         tokens.check(Base64URL.encode("{\"alg\":\"HS256\"}") + "." + Base64URL.encode(VALID) + signed))
                 .hasMessageContaining("not among ES256, ES384, ES512, Ed25519, EdDSA, PS256");
+        for (String misleading : List.of("{\"alg\":\"RS256\"}", "{\"alg\":\"EdDSA\",\"crit\":[\"x\"],\"x\":1}")) {
+            String input = Base64URL.encode(misleading) + "." + Base64URL.encode(VALID);
+            signature.update(input.getBytes(UTF_8));
+            assertRefused(input + "." + Base64URL.encode(signature.sign()), INVALID_TOKEN);
+        }
     }
 
     @Test
@@ -406,6 +426,7 @@ class TokenCheckTest {
             "jti":"leaked" | Authorization: Bearer TOKEN  # from a ticket
             "jti":"leaked" | export secret="TOKEN"
             "iat":999999   | TOKEN
+            "jti":""       | TOKEN
             """)
     void shouldRevokeATokenThatIsPastedIntoTheList(String claim, String line, @TempDir Path directory)
             throws Exception {
@@ -466,12 +487,30 @@ class TokenCheckTest {
                 "mp.jwt.decrypt.key.location",
                 decryption.toString()));
         String plain = signed(new JWSHeader(JWSAlgorithm.ES256), new ECDSASigner(key), VALID);
-        JWEObject encrypted =
-                new JWEObject(new JWEHeader(JWEAlgorithm.RSA_OAEP_256, EncryptionMethod.A256GCM), new Payload(plain));
-        encrypted.encrypt(new RSAEncrypter(second));
 
-        assertThat(tokens.check(encrypted.serialize()).name()).isEqualTo("a");
+        assertThat(tokens.check(encrypted(plain, JWEAlgorithm.RSA_OAEP_256, second))
+                        .name())
+                .isEqualTo("a");
         assertRefused(plain, INVALID_TOKEN);
+        assertRefused(encrypted(plain, JWEAlgorithm.RSA_OAEP_256, first), INVALID_TOKEN);
+        assertRefused(encrypted(plain, JWEAlgorithm.parse("RSA1_5"), second), INVALID_TOKEN);
+    }
+
+    private static String encrypted(String token, JWEAlgorithm algorithm, RSAKey key) throws JOSEException {
+        JWEObject encrypted = new JWEObject(new JWEHeader(algorithm, EncryptionMethod.A256GCM), new Payload(token));
+        encrypted.encrypt(new RSAEncrypter(key));
+        return encrypted.serialize();
+    }
+
+    @Test
+    void shouldRejectATokenThatNamesAnotherKeyThanItsSigner() throws Exception {
+        publish(first, second);
+        start();
+
+        assertRefused(signed(new RSAKey.Builder(first).keyID("second").build(), VALID), INVALID_TOKEN);
+        assertThat(tokens.check(signed(new RSAKey.Builder(second).keyID(null).build(), VALID))
+                        .name())
+                .isEqualTo("a");
     }
 
     @ParameterizedTest

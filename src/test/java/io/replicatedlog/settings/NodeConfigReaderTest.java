@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.logging.Level;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -232,6 +233,56 @@ class NodeConfigReaderTest {
         assertThat(config.bounds().maxHeldBackEntries()).isZero();
         assertThat(config.bounds().maxForwarded()).isEqualTo(7);
         assertThat(config.recoveryAnswers()).hasValue(2);
+    }
+
+    /** The settings are passed by position, and many have the same type and default. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            replicatedlog.election-timeout-ms,    electionTimeoutMs,  70001
+            REQUEST_TIMEOUT_MILLISECONDS,         requestTimeoutMs,   70001
+            HEALTHCHECK_PERIOD_MILLISECOND,       heartbeatPeriodMs,  70001
+            replicatedlog.record-version,         recordVersion,      2
+            replicatedlog.max-log-bytes,          maxLogBytes,        70001
+            replicatedlog.segment-bytes,          segmentBytes,       70001
+            replicatedlog.disk-reserve-bytes,     reserveBytes,       70001
+            replicatedlog.disk-timeout-ms,        diskTimeoutMs,      70001
+            replicatedlog.scrub-period-ms,        Scrub[periodMs,     70001
+            replicatedlog.scrub-bytes-per-second, 'Scrub[periodMs=86400000, bytesPerSecond', 70001
+            replicatedlog.erase-period-ms,        Erase[periodMs,     70001
+            replicatedlog.erase-bytes-per-second, 'Erase[periodMs=300000, bytesPerSecond', 70001
+            replicatedlog.max-message-bytes,      maxMessageBytes,    70001
+            replicatedlog.max-request-bytes,      maxRequestBytes,    7000001
+            replicatedlog.max-waiting-appends,    maxWaitingAppends,  70001
+            replicatedlog.max-forwarded,          maxForwarded,       70001
+            replicatedlog.max-wait-ms,            maxWaitMs,          70001
+            replicatedlog.max-batch-entries,      maxBatchEntries,    70001
+            replicatedlog.max-batch-bytes,        maxBatchBytes,      70001
+            replicatedlog.max-held-back-entries,  maxHeldBackEntries, 70001
+            replicatedlog.max-held-back-bytes,    maxHeldBackBytes,   70001
+            replicatedlog.backoff-base-ms,        backoffBaseMs,      71
+            replicatedlog.backoff-cap-ms,         backoffCapMs,       70001
+            replicatedlog.idle-probe-ms,          idleProbeMs,        71
+            replicatedlog.idempotency-entries,    idempotencyEntries, 70001
+            replicatedlog.idempotency-ms,         idempotencyMs,      70001
+            replicatedlog.max-readers,            maxReaders,         70001
+            replicatedlog.max-read-wait-ms,       maxReadWaitMs,      70001
+            replicatedlog.max-subscribers,        maxSubscribers,     70001
+            replicatedlog.max-streams,            maxStreams,         70001
+            HTTP_MAX_CONNECTIONS,                 maxConnections,     70001
+            replicatedlog.channels,               usesChannels,       off
+            """)
+    void shouldPutEachSettingIntoItsOwnField(String name, String field, String value) {
+        String shown = "=" + value.replace("off", "false");
+
+        assertThat(read(name, value).toString()).containsPattern(Pattern.quote(field + shown) + "\\b");
+        assertThat(read().toString()).doesNotContainPattern(Pattern.quote(field + shown) + "\\b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"keep, 1d, true", "keep, forever, true", "create-log, false, true", "create-log, true, false"})
+    void shouldNameTheSettingThatForbidsToEmptyTheLog(String name, String value, boolean forbids) {
+        assertThat(read("replicatedlog." + name, value).settingAgainstEmptying())
+                .isEqualTo(Optional.of("replicatedlog." + name + "=" + value).filter(any -> forbids));
     }
 
     @Test

@@ -7,9 +7,7 @@ import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SharedCluster;
-import java.net.http.HttpRequest;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -32,29 +30,6 @@ class ApiForTestsIT extends SharedCluster.HealedBeforeEach {
         for (LibertyNode node : cluster.nodes()) {
             assertThat(node.client().messages()).as(node.name()).containsExactly("new");
         }
-    }
-
-    /** Browsers let every page send POST requests, and add the page's origin. */
-    @Test
-    void shouldHideTheTestingApiFromPagesOfOtherSites() {
-        primary.append("stays", 3);
-
-        for (String origin : List.of("https://elsewhere.example", "null", "http://localhost:1")) {
-            Answer answer = primary.send(primary.request("/api/test/clean")
-                    .header("Origin", origin)
-                    .POST(HttpRequest.BodyPublishers.noBody())
-                    .build());
-            assertThat(answer.status()).as(origin).isEqualTo(404);
-        }
-
-        assertThat(primary.messages()).contains("stays");
-        assertThat(primary.send(primary.request("/api/test/clean")
-                                .header("Origin", cluster.primary().url())
-                                .POST(HttpRequest.BodyPublishers.noBody())
-                                .build())
-                        .status())
-                .as("its own page")
-                .isEqualTo(200);
     }
 
     @Test

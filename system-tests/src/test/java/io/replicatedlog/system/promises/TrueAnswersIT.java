@@ -120,6 +120,8 @@ class TrueAnswersIT {
                         "1",
                         "REPLICATEDLOG_PROTECT",
                         "audit",
+                        "REPLICATEDLOG_TESTING_API_ENABLED",
+                        "true",
                         "REPLICATEDLOG_KEEP",
                         "forever",
                         "REPLICATEDLOG_IDEMPOTENCY_ENTRIES",
@@ -275,6 +277,14 @@ class TrueAnswersIT {
                                 .satisfiesExactly(
                                         first -> assertThat(first).contains("read-only"),
                                         second -> assertThat(second).contains("outcome-unknown")));
+    }
+
+    @Test
+    void shouldNotLetTheTestingApiEmptyALogThatIsKept() {
+        assertThat(cluster.members)
+                .allSatisfy(member -> assertThat(
+                                member.admin().post("/api/test/clean", "").body())
+                        .contains("cannot be emptied", "keep=forever"));
     }
 
     @Test

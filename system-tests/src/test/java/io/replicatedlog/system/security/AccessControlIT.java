@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Alone;
-import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -22,8 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -31,10 +28,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Access control of nodes with a cluster secret and authenticated clients, attacked at every entry point from outside. */
+/** Malformed paths, large bodies, slow senders and foreign pages against nodes with tokens. {@link TokensIT} checks the tokens. */
 @Alone
 class AccessControlIT {
 
@@ -68,10 +64,6 @@ class AccessControlIT {
                         Tokens.ISSUER,
                         "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
                         key.toString(),
-                        "REPLICATEDLOG_ROLES_CLAIM",
-                        "realm_access.roles",
-                        "REPLICATEDLOG_SUBJECT_ROLES",
-                        "system:serviceaccount:shop:orders=log-reader",
                         "REPLICATEDLOG_MAX_MESSAGE_BYTES",
                         Integer.toString(MAX_MESSAGE_BYTES))));
         cluster.restart();
@@ -96,93 +88,6 @@ class AccessControlIT {
         assertThat(reader.messages()).isEqualTo(before);
         assertThat(cluster.secondary(1).client().with(TOKENS.of("log-reader")).messages())
                 .isEqualTo(before);
-    }
-
-    @Test
-    void shouldRefuseRequestsWithoutAToken() {
-        LogClient anonymous = cluster.primary().client();
-        assertRefused(anonymous.append("x", 1), 401);
-        assertRefused(anonymous.get("/api/v1/messages"), 401);
-        assertRefused(anonymous.get("/api/v1/entries/0"), 401);
-        assertRefused(anonymous.get("/api/v1/cluster"), 401);
-        assertRefused(cluster.secondary(1).client().get("/api/v1/messages"), 401);
-        assertThat(anonymous.append("x", 1).headers()).containsKey("www-authenticate");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"'', 200", "'bearer  ', 200", "'Digest ', 401"})
-    void shouldTakeATokenWithAndWithoutItsScheme(String scheme, int status) {
-        String authorization = "Authorization: " + scheme + TOKENS.of("log-reader") + "\r\n";
-
-        assertThat(RawHttp.get(cluster.primary(), "/api/v1/cluster", HOST + authorization))
-                .startsWith("HTTP/1.1 " + status);
-    }
-
-    @Test
-    void shouldRefuseInvalidTokens() {
-        String group = "log-admin";
-        List<String> invalid = List.of(
-                "no-token",
-                SECRET,
-                TOKENS.of(group) + "x",
-                TOKENS.of(group, Tokens.ISSUER, Duration.ofHours(-1)),
-                TOKENS.of(group, "https://somebody.else", Duration.ofHours(1)),
-                new Tokens().of(group));
-        for (String token : invalid) {
-            LogClient client = cluster.primary().client().with(token);
-            assertRefused(client.append("x", 1), 401);
-            assertRefused(client.get("/api/v1/messages"), 401);
-        }
-    }
-
-    @Test
-    void shouldRefuseRequestsThatTheRoleDoesNotAllow() {
-        assertRefused(reader.append("x", 1), 403);
-        assertRefused(writer.get("/api/v1/messages"), 403);
-        assertRefused(
-                cluster.primary().client().with(TOKENS.of("another-group")).get("/api/v1/cluster"), 403);
-        LogClient admin = cluster.primary().client().with(TOKENS.of("log-admin"));
-        assertThat(admin.get("/api/v1/messages").status()).isEqualTo(200);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            200 | "sub":"1","preferred_username":"bob","realm_access":{"roles":["offline_access","log-reader"]}
-            200 | "preferred_username":"bob","groups":["/log-reader"]
-            200 | "sub":"system:serviceaccount:shop:orders","aud":["log"],"kubernetes.io":{"namespace":"shop"}
-            200 | "upn":"bob","groups":["log-reader"]
-            200 | "upn":"bob","groups":"log-reader"
-            403 | "upn":"bob","groups":"others"
-            403 | "sub":"system:serviceaccount:shop:default"
-            403 | "sub":"1","upn":"system:serviceaccount:shop:orders"
-            403 | "sub":"log-reader","roles":["log-reader"],"groups":["/team/log-reader"]
-            401 | "groups":["log-reader"]
-            """)
-    void shouldFindTheRolesInTokensOfOtherShapes(int status, String claims) {
-        LogClient client = cluster.secondary(1).client().with(TOKENS.with(claims));
-
-        assertThat(client.get("/api/v1/entries?waitMs=1").status()).isEqualTo(status);
-        assertThat(client.get("/api/v1/cluster/primary").status()).isEqualTo(status);
-        assertRefused(client.append("x", 1), status == 401 ? 401 : 403);
-    }
-
-    @Test
-    void shouldAcceptInternalCallsOnlyFromNodes() {
-        LogClient stranger = cluster.secondary(1).client();
-        String entry = "{\"order\":%d,\"message\":\"forged\"}".formatted(before.size());
-        String vote = "{\"epoch\":9999999999999,\"candidate\":\"%s\",\"url\":\"http://stranger:8080\"}"
-                .formatted(new UUID(1, 1));
-        List<LogClient> strangers =
-                List.of(stranger, stranger.with("a-secret-of-another-cluster"), stranger.with(TOKENS.of("log-admin")));
-        for (LogClient client : strangers) {
-            assertRefused(client.post("/api/v1/internal/replicate", entry), 401);
-            assertRefused(client.post("/api/v1/internal/promise", vote), 401);
-            assertRefused(client.get("/api/v1/internal/records?from=0"), 401);
-            assertRefused(client.post("/api/v1/internal/channel/acknowledgements?id=" + new UUID(1, 1), ""), 401);
-            assertRefused(client.post("/api/v1/internal/channel/batches?id=" + new UUID(1, 1), ""), 401);
-        }
-        assertThat(stranger.with(SECRET).get("/api/v1/internal/records?from=0").status())
-                .isEqualTo(200);
     }
 
     @Test
@@ -223,35 +128,6 @@ class AccessControlIT {
             String answer = RawHttp.get(node, path, HOST);
             assertThat(answer).matches("(?s)HTTP/1.1 (400|401|404) .*");
             assertLeaksNothing(answer);
-        }
-    }
-
-    /** The token was valid when the client opened the stream or started to wait. */
-    @Test
-    void shouldNotSendNewEntriesAfterTheTokenHasExpired() {
-        String token = TOKENS.of("log-reader", Tokens.ISSUER, Duration.ofSeconds(5));
-        String authorization = "Authorization: Bearer " + token + "\r\nConnection: close\r\n";
-        CompletableFuture<Answer> waits = cluster.primary()
-                .client()
-                .with(token)
-                .sendAsync(cluster.primary()
-                        .client()
-                        .with(token)
-                        .request("/api/v1/entries?from=end&waitMs=60000")
-                        .GET()
-                        .build());
-        try (EventClient events = new EventClient(cluster.primary().url(), "?from=end", authorization)) {
-            assertThat(events.status()).contains(" 200 ");
-            events.awaitEnd(Duration.ofSeconds(20));
-            assertThat(waits).succeedsWithin(Duration.ofSeconds(20)).satisfies(answer -> {
-                assertThat(answer.status()).isEqualTo(200);
-                assertThat(answer.json().getJsonArray("entries")).isEmpty();
-            });
-        }
-        try (EventClient again = new EventClient(cluster.primary().url(), "?from=end", authorization)) {
-            assertThat(again.status())
-                    .as("also while the platform still accepts the token")
-                    .contains(" 401 ");
         }
     }
 
