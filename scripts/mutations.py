@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parent.parent
 GROUP = "io.replicatedlog"
 LOG = ROOT / "target" / "mutations.log"
 # These take seconds for each mutant, or read the sources instead of running them.
-UNSUITED_TESTS = re.compile(r"/simulation/|(Simulation|Linearizability|Architecture|Monitors)Test\.java$")
+UNSUITED_TESTS = re.compile(r"/simulation/|(Simulation|Model|Linearizability|Architecture|Monitors)Test\.java$")
 # On a busy machine, a mutant can time out although it changes nothing, so these are counted separately.
 STATES = {"NO_COVERAGE": "not covered", "SURVIVED": "survived", "TIMED_OUT": "timed out", "KILLED": "killed"}
 RANKS = list(STATES.values())
