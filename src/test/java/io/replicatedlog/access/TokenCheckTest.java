@@ -73,10 +73,13 @@ class TokenCheckTest {
     private int fetches;
     private TokenCheck tokens;
 
+    /** PIT calls this method before every single test. */
     @BeforeAll
     static void generate() throws JOSEException {
-        first = new RSAKeyGenerator(2048).keyID("first").generate();
-        second = new RSAKeyGenerator(2048).keyID("second").generate();
+        if (second == null) {
+            first = new RSAKeyGenerator(2048).keyID("first").generate();
+            second = new RSAKeyGenerator(2048).keyID("second").generate();
+        }
     }
 
     @BeforeEach
