@@ -53,6 +53,12 @@ class KeySetTest {
         }
     }
 
+    @Test
+    void shouldNameAUrlWithoutItsPasswordAndQuery() {
+        assertThat(new KeyPlace("KEYS", "https://user:secret@issuer.example/keys?token=secret"))
+                .hasToString("https://issuer.example/keys");
+    }
+
     /** An authority that certifies the issuer must not be able to sign tokens. Any two certificates show that. */
     @Test
     void shouldTrustOnlyTheFirstCertificateOfAChain() throws Exception {

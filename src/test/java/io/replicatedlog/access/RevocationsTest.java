@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RevocationsTest {
 
@@ -34,9 +34,9 @@ class RevocationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
-    void shouldRefuseAnotherEncoding(String encoding) throws IOException {
-        Files.write(file, "J\u00fcrgen\n".getBytes(Charset.forName(encoding)));
+    @CsvSource({"UTF-16, J\u00fcrgen", "UTF-16LE, orders", "UTF-16BE, orders", "ISO-8859-1, J\u00fcrgen"})
+    void shouldRefuseAnotherEncoding(String encoding, String name) throws IOException {
+        Files.write(file, (name + "\n").getBytes(Charset.forName(encoding)));
 
         assertThatThrownBy(() -> Revocations.read(file))
                 .isInstanceOf(ConfigurationException.class)

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.StreamPattern;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,7 @@ class RightsTest {
             log-writer:payments                    | payments          | false | true
             log-writer:payments                    | payments2         | false | false
             log-writer:a* log-writer:ab-* log-writer:b | ac            | false | true
+            log-writer:ab-* log-writer:a*          | ac                | false | true
             log-writer:*                           | anything          | false | true
             log-writer:*                           | ''                | false | false
             log-writer:* log-reader:*              | consumer:billing  | false | false
@@ -152,6 +154,6 @@ class RightsTest {
     }
 
     private static Rights rights(String roles) {
-        return new Rights(Set.of(roles.split(" ")));
+        return new Rights(new LinkedHashSet<>(List.of(roles.split(" "))));
     }
 }

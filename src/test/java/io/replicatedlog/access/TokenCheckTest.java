@@ -123,6 +123,7 @@ class TokenCheckTest {
             "iss":"me/","sub":"a","exp":1000001                 |                               | MP_JWT_VERIFY_ISSUER
             "sub":"a","exp":1000001                             |                               | MP_JWT_VERIFY_ISSUER
             "iss":"you","sub":"a","exp":1000001                 | issuer=me, you                |
+            "iss":"","sub":"a","exp":1000001                    | issuer=me,,you                | MP_JWT_VERIFY_ISSUER
             "iss":"me","exp":1000001                            |                               | no name
             "iss":"me","sub":"a","exp":1000001,"aud":"x"        |                               |
             "iss":"me","sub":"a","exp":1000001,"aud":"log"      | audiences=shop,log            |
@@ -195,6 +196,10 @@ class TokenCheckTest {
                         .fitting(Optional.empty()))
                 .map(key -> ((RSAPrivateKey) key).getPrivateExponent())
                 .containsExactly(first.toRSAPrivateKey().getPrivateExponent());
+        assertThat(KeySet.ofPrivate(pem.replace("RSA ", "")
+                                .formatted("PRIVATE", Base64.getEncoder().encodeToString(secret)))
+                        .fitting(Optional.empty()))
+                .containsExactly(first.toPrivateKey());
     }
 
     @Test
@@ -236,6 +241,10 @@ class TokenCheckTest {
                         new MACSigner(first.toPublicKey().getEncoded()),
                         VALID),
                 signed(withOwnKey, new RSASSASigner(second), VALID),
+                signed(
+                        new JWSHeader(JWSAlgorithm.ES256),
+                        new ECDSASigner(new ECKeyGenerator(Curve.P_256).generate()),
+                        VALID),
                 signed(first, "[]"),
                 "..",
                 "a.b.c.d.e")) {
@@ -444,6 +453,7 @@ class TokenCheckTest {
 
         assertThat(revoked.has(tokens.check(leaked))).isTrue();
         assertThat(revoked.has(tokens.check(other))).isFalse();
+        assertThat(tokens.check(leaked).tokenId()).matches(claim.contains("leaked") ? "leaked" : "[0-9a-f-]{36}");
         Files.writeString(file, tokens.check(leaked).tokenId());
         assertThat(Revocations.read(file).fingerprint()).isEqualTo(revoked.fingerprint());
     }
@@ -478,6 +488,35 @@ class TokenCheckTest {
 
         assertThat(tokens.check(signed(second, VALID)).name()).isEqualTo("a");
         assertRefused(signed(first, VALID), INVALID_TOKEN);
+    }
+
+    /** No token asks for a new key, so only the periodic read can notice. */
+    @Test
+    void shouldRejectAKeyThatIsRemovedFromAFile(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("keys.json"), new JWKSet(first).toString());
+        tokens = withoutUrl(
+                Map.of("mp.jwt.verify.publickey.location", file.toUri().toString()));
+        assertThat(tokens.check(signed(first, VALID)).name()).isEqualTo("a");
+
+        Files.writeString(file, new JWKSet(second).toString());
+        time.advance(IssuerKeys.PERIOD_MS);
+
+        assertRefused(signed(first, VALID), INVALID_TOKEN);
+    }
+
+    @Test
+    void shouldIgnoreTheLocationOfKeysIfAKeyIsGiven(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("keys.json"), new JWKSet(second).toString());
+        tokens = withoutUrl(Map.of(
+                "mp.jwt.verify.publickey",
+                new JWKSet(first).toString(),
+                "mp.jwt.verify.publickey.location",
+                file.toString()));
+
+        time.advance(IssuerKeys.PERIOD_MS);
+
+        assertThat(tokens.check(signed(first, VALID)).name()).isEqualTo("a");
+        assertRefused(signed(second, VALID), INVALID_TOKEN);
     }
 
     @Test
