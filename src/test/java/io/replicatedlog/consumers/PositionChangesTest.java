@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.consumers.PositionChanges.Change;
 import io.replicatedlog.log.FailedCopy;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.ManualTime;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log has orders at the offsets 0 to 5, another entry at 6, and the records of the orders 0 to 2 at 7 to 9. */
 class PositionChangesTest {
@@ -250,6 +252,37 @@ class PositionChangesTest {
         sample.append(NAME.positions(), position("next:3,aside:" + aside));
 
         assertThat(outcome("set-aside 4")).contains(result);
+    }
+
+    /** The search for unread entries runs out of time before it finds the one at offset 3. */
+    @Test
+    void shouldPassNoEntryThatASearchHasNotReached() {
+        sample.append(NAME.positions(), position("next:3"));
+        Clock racing = new Clock() {
+            @Override
+            public long nanoTime() {
+                clock.advance(1_000);
+                return clock.nanoTime();
+            }
+
+            @Override
+            public long wallClockMs() {
+                return clock.wallClockMs();
+            }
+        };
+
+        Change change = request(new PositionChanges(sample.log, NAME, racing), "set-aside", "4");
+
+        assertThat(change.message()).isEqualTo(position("next:3,aside:[4],failed:1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"retry", "set-aside 3", "rewind 1"})
+    void shouldChangeNoErasedPosition(String request) {
+        sample.append(NAME.positions(), position("next:2"));
+        sample.erase(sample.append(NAME.positions(), position("next:3")));
+
+        assertThat(outcome(request)).contains("it was erased");
     }
 
     /** A generation that an instance has already seen would not tell it of the rewind. */

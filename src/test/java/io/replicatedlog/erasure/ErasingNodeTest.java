@@ -20,7 +20,9 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.Storage;
+import io.replicatedlog.time.ManualTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -278,6 +280,59 @@ class ErasingNodeTest extends LoneNode {
         assertThat(messages("mail-1")).isEmpty();
         assertThat(messages("audit")).hasSize(1);
         assertThat(messages(Erasure.STREAM)).hasSize(3).last().asString().contains("expired after 1h");
+    }
+
+    /** The messages at the offsets 0 and 1 expire 20 s apart, which is less than the step between two erasures. */
+    @ParameterizedTest
+    @CsvSource({"'', 0, 2", "'', 2, 1", "1, 1, 1", "0 1, 0, 0"})
+    void shouldExpireWhatTheLogOrAnArchiveStillHas(String erased, long start, int erasures) {
+        settings.put("replicatedlog.expire", "mail=1h");
+        start();
+        append("mail", "first");
+        time.advance(20_000);
+        append("mail", "second");
+        time.advance(10_000);
+        for (String offset : erased.isEmpty() ? new String[0] : erased.split(" ")) {
+            finish(node.erasures()
+                    .ofEntry(Long.parseLong(offset), false, any -> {})
+                    .append(CAUSE));
+        }
+        node.primaryLog().trim(start);
+
+        time.advance(3_600_000 - 15_000);
+        assertThat(expiries()).isEqualTo(erasures == 2 ? 1 : 0);
+        time.advance(15_000);
+        assertThat(expiries()).as("within the step").isEqualTo(erasures == 2 ? 1 : 0);
+        time.advance(120_000);
+        assertThat(expiries()).isEqualTo(erasures);
+    }
+
+    /** Only the clock of the expiry advances, so the node commits nothing. */
+    @Test
+    void shouldRepeatAnExpiryUntilItIsCommitted() {
+        start();
+        append("mail", "old");
+        ManualTime clock = new ManualTime();
+        settings.put("replicatedlog.expire", "mail=1h");
+        StreamRules rules = StreamRules.read(name -> Optional.ofNullable(settings.get(name)));
+        Expiry expiry = new Expiry(rules, node.storage(), node.shown(), node.primaryLog(), node.erasures(), clock);
+
+        for (int run = 0; run < 3; run++) {
+            expiry.run();
+            clock.advance(3_600_001);
+        }
+        assertThat(node.storage().log().end()).isEqualTo(3);
+
+        time.advance(0);
+        expiry.run();
+        assertThat(expiries()).isEqualTo(2);
+        assertThat(node.storage().log().end()).isEqualTo(3);
+    }
+
+    private long expiries() {
+        return node.streams().named(Erasure.STREAM).page(node.storage().log().start(), 100, Long.MAX_VALUE).entries().stream()
+                .filter(entry -> entry.message().contains("expired after"))
+                .count();
     }
 
     @Test

@@ -4,6 +4,8 @@ import static io.replicatedlog.http.Requests.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Revocations;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.api.append.SampleCluster.Fault;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -450,6 +453,45 @@ class AppendPathsTest {
         assertThat(outcome(answer)).isEqualTo("read-only");
         assertThat(json(answer).getString(HeldAppends.CAUSE)).isEqualTo(HeldAppends.FAIL_OVER);
         assertThat(cluster.end()).isZero();
+    }
+
+    @Test
+    void shouldStoreRightAfterAPauseOfTheOnlyNode() {
+        cluster = SampleCluster.ofOneNode();
+        cluster.pause(cluster.primary.config.electionTimeoutMs());
+
+        assertThat(send(Way.PRIMARY, request("append", PLAIN, "Replicated-Log-Forwarded: b")))
+                .isEqualTo("stored");
+    }
+
+    @Test
+    void shouldHoldAnAppendOnlyWhileAnElectionCanSucceed() {
+        start();
+        cluster.cutOff(cluster.primary);
+        cluster.cutOff(cluster.third);
+        ForwardedRequest request = request("append", PLAIN, "");
+        cluster.time.advance(30_000);
+
+        assertThat(cluster.secondary.post(request))
+                .isCompletedWithValueMatching(refusal -> "primary-unknown".equals(outcome(refusal)));
+    }
+
+    /** Each append counts as a hundredth of that, but all share one body. */
+    @Test
+    void shouldHoldAppendsInAnEighthOfTheHeap() {
+        start();
+        cluster.pause(cluster.primary.config.electionTimeoutMs());
+        byte[] body = new byte[(int) (Runtime.getRuntime().maxMemory() / 8 / 100 / 2)];
+        Submission submission = new Submission(
+                new Submission.Sender(null, Permit.OPEN, Map.of(), SpanContext.getInvalid(), false, Optional.empty()),
+                AppendLine.readAll(request("appends", PLAIN, "").body(), cluster.primary.config),
+                false,
+                () -> new ForwardedRequest("/", Map.of(), body));
+        Appends appends = cluster.primary.beans.get(Appends.class);
+
+        assertThat(Stream.generate(() -> appends.submit(submission).toCompletableFuture()).limit(110))
+                .filteredOn(result -> !result.isDone())
+                .hasSizeBetween(95, 100);
     }
 
     /** A final refusal of a deposed primary would make the client give up an append that the successor accepts. */

@@ -80,9 +80,18 @@ public final class SampleCluster implements Clock {
     }
 
     public SampleCluster(Map<String, String> given) {
-        for (String url : URLS) {
+        this(given, URLS);
+    }
+
+    /** A single server, which has all three roles. */
+    static SampleCluster ofOneNode() {
+        return new SampleCluster(Map.of(), URLS.subList(0, 1));
+    }
+
+    private SampleCluster(Map<String, String> given, List<String> urls) {
+        for (String url : urls) {
             Map<String, String> settings = new HashMap<>(given);
-            settings.put("replicatedlog.nodes", String.join(",", URLS));
+            settings.put("replicatedlog.nodes", String.join(",", urls));
             settings.put("replicatedlog.advertised-url", url);
             NodeConfigReader reader =
                     new NodeConfigReader(name -> Optional.ofNullable(settings.get(name)), 1 << 30, type -> false);
@@ -96,8 +105,8 @@ public final class SampleCluster implements Clock {
         primary = servers.get(
                 others.get(0).node.leadership().primary().orElseThrow().url());
         others.remove(primary);
-        secondary = others.get(0);
-        third = others.get(1);
+        secondary = others.isEmpty() ? primary : others.get(0);
+        third = others.isEmpty() ? primary : others.get(1);
     }
 
     /** Drops the node's own calls and those to it, but no forwarded request. */
@@ -130,7 +139,7 @@ public final class SampleCluster implements Clock {
      */
     public long append(String stream, String message) {
         AppendStreams streams = new AppendStreams(List.of(stream), Map.of());
-        Append append = Append.ofOperator(List.of(message.replace('\'', '"')), streams, "", LOG_ID, URLS.size());
+        Append append = Append.ofOperator(List.of(message.replace('\'', '"')), streams, "", LOG_ID, servers.size());
         primary.node.intake().append(append, OptionalInt.empty());
         return end() - 1;
     }

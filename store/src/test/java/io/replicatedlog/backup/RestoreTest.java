@@ -119,6 +119,29 @@ class RestoreTest {
         assertThat(file).hasContent("of a node");
     }
 
+    /** The lock is a link, so taking it creates the file. */
+    @Test
+    void shouldNotTouchAFileThatAppearsBeforeItHasTheLock() throws IOException {
+        Files.createSymbolicLink(Files.createDirectory(data).resolve("lock"), Path.of("identity"));
+
+        assertThatThrownBy(() -> restore(Way.FILE)).hasMessageContaining("is not empty");
+
+        assertThat(data.toFile().list()).containsExactlyInAnyOrder("lock", "identity");
+        assertThat(data.resolve("identity")).isEmptyFile();
+    }
+
+    /** A folder takes the name of the rewritten segment. */
+    @Test
+    void shouldKeepNothingIfTheErasuresCannotBeApplied() throws IOException {
+        Path file = write(Way.FILE);
+        Restore.Announcement obstruction = content -> Files.createDirectories(data.resolve("erasing/taken"));
+
+        assertThatThrownBy(() -> Restore.run(file, data, obstruction, records -> {}))
+                .hasMessageContaining("Cannot apply the erasures");
+
+        assertThat(files(data)).isEmpty();
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldAcceptNoDamagedRecord(Way way) throws IOException {
