@@ -69,6 +69,24 @@ class AppendConditionTest {
         refuses(ProblemType.INVALID_CONDITION, () -> since(List.of("k"), "17", "18"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"k|k", "a b", "\"a", ""})
+    void shouldRefuseAnythingButOneValidKey(String values) {
+        refuses(
+                ProblemType.INVALID_CONDITION,
+                () -> AppendCondition.parse(List.of(values.split("\\|")), List.of(), List.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a\\b | a\\b
+            a b  | "a b"
+            a"b  | "a\\"b"
+            """)
+    void shouldQuoteAKeyOnlyIfItNeedsThat(String key, String header) {
+        assertThat(AppendCondition.asHeader(key)).isEqualTo(header);
+    }
+
     private static OptionalLong since(List<String> keys, String... sinces) {
         return AppendCondition.parse(keys, List.of(sinces), List.of()).since();
     }

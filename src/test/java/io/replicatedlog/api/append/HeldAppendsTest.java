@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HeldAppendsTest implements HeldAppends.Node {
 
@@ -142,6 +144,48 @@ class HeldAppendsTest implements HeldAppends.Node {
         assertThat(result).isCompletedWithValue(conflict);
     }
 
+    @Test
+    void shouldDoubtEachLineThatIsRefusedAfterAnUnknownOutcome() {
+        primary = any -> failed(ProblemType.OUTCOME_UNKNOWN);
+        CompletableFuture<AppendResult> result = submit(KEYED + "\n" + KEYED);
+
+        primary = any -> new AppendResult.Listed(List.of(STORED, failed(ProblemType.KEY_FORGOTTEN)), "log");
+        knowsPrimary = true;
+        time.advance(10);
+
+        List<AppendResult> lines = ((AppendResult.Listed) result.getNow(null)).results();
+        assertThat(lines.get(0)).isEqualTo(STORED);
+        assertThat(((AppendResult.Failed) lines.get(1)).problem().type()).isEqualTo(ProblemType.OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void shouldHoldAPatientAppendBeyondTheLimitWithoutAQuorumAndWhileTheLogIsReadOnly() {
+        assertThat(List.of(submit(PLAIN), submit(PLAIN), submit(PLAIN))).noneMatch(CompletableFuture::isDone);
+        expectsPrimary = false;
+        primary = any -> failed(ProblemType.READ_ONLY);
+
+        CompletableFuture<AppendResult> result = submit(PLAIN, true);
+        time.advance(1_000);
+        elect();
+
+        assertThat(result).isCompletedWithValue(STORED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, false, false", "false, false, false, true", "true, true, false, true", "true, false, true, true"})
+    void shouldKeepAllButWhatThePrimaryIsStoringWithoutAKey(
+            boolean isPrimary, boolean isRefusedAtOnce, boolean hasKey, boolean isRepeated) {
+        CompletableFuture<AppendResult> first =
+                isRefusedAtOnce ? CompletableFuture.completedFuture(IN_FAIL_OVER) : new CompletableFuture<>();
+        CompletionStage<AppendResult> result =
+                held.repeatAfterFailOver(first, submission(hasKey ? KEYED : PLAIN, false), 5, isPrimary);
+
+        first.complete(IN_FAIL_OVER);
+        elect();
+
+        assertThat(result).isCompletedWithValue(isRepeated ? STORED : IN_FAIL_OVER);
+    }
+
     /** The primaries store, refuse, lose answers and forget keys at random. */
     @Test
     void shouldStoreNothingTwiceAndTellTheTruthThroughRandomFailOvers() {
@@ -191,12 +235,19 @@ class HeldAppendsTest implements HeldAppends.Node {
     }
 
     private CompletableFuture<AppendResult> submit(String lines) {
-        byte[] body = utf8(lines.replace('\'', '"'));
-        List<Submission.Item> items = AppendLine.readAll(body, Requests.config());
-        Submission submission =
-                new Submission(null, items, items.size() > 1, () -> new ForwardedRequest("/", Map.of(), body));
+        return submit(lines, false);
+    }
+
+    private CompletableFuture<AppendResult> submit(String lines, boolean isPatient) {
+        Submission submission = submission(lines, isPatient);
         return held.repeatAfterFailOver(attempt(submission), submission, 5, false)
                 .toCompletableFuture();
+    }
+
+    private static Submission submission(String lines, boolean isPatient) {
+        byte[] body = utf8(lines.replace('\'', '"'));
+        List<Submission.Item> items = AppendLine.readAll(body, Requests.config());
+        return new Submission(null, items, items.size() > 1, isPatient, () -> new ForwardedRequest("/", Map.of(), body));
     }
 
     private static AppendResult failed(ProblemType type) {
