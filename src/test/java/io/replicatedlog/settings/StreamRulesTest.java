@@ -59,6 +59,15 @@ class StreamRulesTest {
         });
     }
 
+    @Test
+    void shouldDivideARuleIntoValidSelectionsWithoutThePositionsOfConsumers() {
+        assertThat(rules("consumers", "consumer*=1d").selections())
+                .map(StreamPattern::of)
+                .isNotEmpty()
+                .allMatch(StreamPattern::isValid)
+                .noneMatch(selection -> selection.covers("consumer:billing"));
+    }
+
     private static String name(Random random) {
         String start = List.of("c", "c", "consumer", "consumer:").get(random.nextInt(4));
         return start
