@@ -76,6 +76,18 @@ class ErasingNodeTest extends LoneNode {
     }
 
     @Test
+    void shouldRemoveTrimmedMessagesFromAFileThatStays() {
+        start();
+        append("mail", "a secret");
+        append("mail", "kept");
+        node.primaryLog().trim(1);
+
+        time.advance(20_000);
+
+        assertThat(files()).contains("kept").doesNotContain("secret");
+    }
+
+    @Test
     void shouldStillHideMessagesAfterAKillBeforeTheRewrite() {
         start();
         append("customer-1", "a secret");
