@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.consumers.PositionChanges.Change;
 import io.replicatedlog.log.FailedCopy;
 import io.replicatedlog.runtime.RequestRefusedException;
-import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.ManualTime;
+import io.replicatedlog.time.RacingClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -258,20 +258,8 @@ class PositionChangesTest {
     @Test
     void shouldPassNoEntryThatASearchHasNotReached() {
         sample.append(NAME.positions(), position("next:3"));
-        Clock racing = new Clock() {
-            @Override
-            public long nanoTime() {
-                clock.advance(1_000);
-                return clock.nanoTime();
-            }
 
-            @Override
-            public long wallClockMs() {
-                return clock.wallClockMs();
-            }
-        };
-
-        Change change = request(new PositionChanges(sample.log, NAME, racing), "set-aside", "4");
+        Change change = request(new PositionChanges(sample.log, NAME, new RacingClock()), "set-aside", "4");
 
         assertThat(change.message()).isEqualTo(position("next:3,aside:[4],failed:1"));
     }

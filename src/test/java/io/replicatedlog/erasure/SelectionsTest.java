@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.consumers.SampleConsumerLog;
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.streams.IndexLimits;
+import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.ManualTime;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -56,6 +59,17 @@ class SelectionsTest {
 
         assertThat(selections.count(new Erasure(Erasure.STREAM, 2), new ManualTime(), 0))
                 .isEqualTo(new Selections.Count(0, 0, true));
+    }
+
+    @Test
+    void shouldRuleNothingOutWhileTheIndexIsBehind() {
+        IntStream.range(0, 3).forEach(i -> sample.append("mail", "m"));
+        IndexLimits neverWaiting = new IndexLimits(128, 10_000, -1, 10_000, 15_000);
+        Selections blind = new Selections(sample.stored, SampleStreams.of(sample.stored, new CommittedOffset(3), neverWaiting));
+
+        assertThat(blind.places(new Erasure("cart*", 3), 0)).containsExactly(new Selections.Place("", 0, 3));
+        assertThat(blind.overlaps(new Selections.Place("cart", 0, 3), 0, 3)).isTrue();
+        assertThat(blind.lacksStreams(new Erasure("cart", 3))).isFalse();
     }
 
     private void erase(String streams, long before) {

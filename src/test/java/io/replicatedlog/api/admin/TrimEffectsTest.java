@@ -3,9 +3,11 @@ package io.replicatedlog.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.consumers.ConsumerLog;
+import io.replicatedlog.consumers.SampleConsumerLog;
 import io.replicatedlog.erasure.LoneNode;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.time.RacingClock;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,19 @@ class TrimEffectsTest extends LoneNode {
         IntStream.range(0, 1_000).forEach(i -> append("audit-" + i, "new " + i));
 
         assertThat(effects(1, "audit-*")).isEqualTo(new TrimEffects(List.of("audit-*"), List.of(), true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, false", "0, true"})
+    void shouldAdmitThatASearchHasRunOutOfTime(int streams, boolean hasConsumer) {
+        SampleConsumerLog sample = new SampleConsumerLog();
+        sample.append("order-1", "old");
+        IntStream.range(0, streams).forEach(i -> sample.append("audit-" + i, "new"));
+        if (hasConsumer) {
+            sample.append("consumer:billing", "{\"streams\":\"order-*\",\"next\":0}");
+        }
+
+        assertThat(TrimEffects.of(1, List.of("audit-*"), sample.log, new RacingClock()).isComplete()).isFalse();
     }
 
     private TrimEffects effects(long before, String... rules) {
