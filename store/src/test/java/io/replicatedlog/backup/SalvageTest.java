@@ -23,6 +23,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SalvageTest {
 
@@ -81,13 +84,38 @@ class SalvageTest {
         assertThat(salvaged).hasSameSizeAs(written).startsWith(written.get(0));
     }
 
-    @Test
-    void shouldLeaveOutAnAppendThatACrashHasTorn() throws IOException {
+    /** The log has two appends, of two and three entries, in different epochs. */
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 3", "2, 4"})
+    void shouldKeepTheAppendAndTheEpochOfALostEntry(int from, int until) throws IOException {
+        data = Files.createTempDirectory(folder, "data");
+        try (Disk disk = new DirectoryDisk(data);
+                SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(1024, 0))) {
+            log.append(1, 10, new byte[0], Collections.nCopies(2, "plain".getBytes(UTF_8)));
+            log.append(2, 20, new byte[0], Collections.nCopies(3, "plain".getBytes(UTF_8)));
+            log.force();
+            written = SampleRecords.list(log);
+        }
+        byte[] bytes = Files.readAllBytes(segments().get(0));
+        for (int offset = from; offset < until; offset++) {
+            bytes[position(offset) + RecordFormat.HEADER_BYTES] ^= 1;
+        }
+        Files.write(segments().get(0), bytes);
+
+        salvage();
+
+        assertThat(salvaged).usingRecursiveFieldByFieldElementComparatorOnFields("epoch", "group").isEqualTo(written);
+        assertThat(salvaged.subList(from, until)).allMatch(blank -> blank.message().isEmpty() && blank.timestamp() == 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldLeaveOutAnAppendThatACrashHasTorn(int entries) throws IOException {
         data = Files.createTempDirectory(folder, "data");
         try (Disk disk = new DirectoryDisk(data);
                 SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(1024, 0))) {
             log.append(1, 0, new byte[0], List.of("whole".getBytes(UTF_8)));
-            log.append(1, 0, new byte[0], List.of("debit".getBytes(UTF_8), "credit".getBytes(UTF_8)));
+            log.append(1, 0, new byte[0], Collections.nCopies(entries, "torn".getBytes(UTF_8)));
         }
         Files.deleteIfExists(data.resolve("durable"));
         Path file = segments().get(0);
