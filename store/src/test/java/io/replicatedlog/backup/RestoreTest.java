@@ -10,16 +10,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,12 +31,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -117,6 +122,70 @@ class RestoreTest {
 
         assertThat(data.toFile().list()).containsExactly("identity");
         assertThat(file).hasContent("of a node");
+    }
+
+    @Test
+    void shouldAcceptTheDirectoryOfANewFileSystem() throws IOException {
+        Path lostAndFound = Files.createDirectories(data.resolve("lost+found"));
+
+        restore(Way.FILE);
+
+        assertThat(lostAndFound).isDirectory();
+        assertThat(String.join("", files(data).values())).contains("kept");
+    }
+
+    @Test
+    void shouldRestoreARecordThatIsLargerThanTheReadersBuffer() throws IOException {
+        String large = "x".repeat(1_100_000);
+        second = part(LOG, 2, List.of(message(6, 3, "s", "before"), message(7, 3, "s", large)));
+
+        restore(Way.FILE);
+
+        try (Disk disk = new DirectoryDisk(data);
+                SegmentedLog log = new SegmentedLog(disk, Restore.LIMITS)) {
+            assertThat(SampleRecords.messages(log)).endsWith("before", large);
+        }
+    }
+
+    @Test
+    void shouldAcceptNoEmptyStream() throws IOException {
+        first = new byte[0];
+        second = new byte[0];
+
+        assertRefused(Way.STANDARD_INPUT, "not a backup");
+    }
+
+    /** A backup continues behind what the reader has passed on. The second record is cut, or has a wrong checksum or length. */
+    @ParameterizedTest
+    @CsvSource({"-1, interrupted", "20, damaged", "0, impossible length"})
+    void shouldPassOnTheRecordsBeforeAFault(int changedByte, String fault) {
+        int position = Part.BEGIN_BYTES + RecordFormat.encode(FIRST.get(0)).length;
+        if (changedByte < 0) {
+            first = Arrays.copyOf(first, position + 20);
+        } else {
+            first[position + changedByte] ^= 0x10;
+        }
+        List<Entry> read = new ArrayList<>();
+        BackupReader reader = new BackupReader(
+                new ByteArrayInputStream(first),
+                Optional.empty(),
+                records -> records.forEach(read::add),
+                OutputStream.nullOutputStream());
+
+        assertThatThrownBy(reader::readWhole).hasMessageContaining(fault);
+
+        assertThat(read).containsExactly(FIRST.get(0));
+    }
+
+    @Test
+    void shouldPruneNoBackupFile() throws IOException {
+        Path file = write(Way.FILE);
+        Prune prune = new Prune(file, Age.parse("1d").orElseThrow(), Long.MAX_VALUE, false);
+
+        assertThatThrownBy(() -> prune.run(backups(), question -> true))
+                .hasMessageContaining("not the directory of an archive");
+
+        assertThat(file).hasBinaryContent(joined());
     }
 
     /** The lock is a link, so taking it creates the file. */

@@ -125,6 +125,25 @@ class SalvageTest {
         assertThat(salvaged).extracting(Entry::message).containsExactly("whole");
     }
 
+    /** The last entry of the append at the offsets 1 to 3 is missing. */
+    @ParameterizedTest
+    @CsvSource({"1, w", "2, w|a|b|", "4, w|a|b|"})
+    void shouldCompleteAnAppendOnlyIfAPartOfItWasDurable(int durable, String messages) throws IOException {
+        List<Entry> entries = new ArrayList<>(SampleRecords.entries(0, 1, "w"));
+        entries.addAll(SampleRecords.together(1, 1, "a", "b", "c"));
+        data = Files.createTempDirectory(folder, "data");
+        try (Disk disk = new DirectoryDisk(data);
+                SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(1024, 0))) {
+            log.append(SampleRecords.records(entries.subList(0, durable)));
+            log.force();
+        }
+        Files.write(segments().get(0), SampleRecords.encode(entries.subList(0, 3)));
+
+        salvage();
+
+        assertThat(salvaged).extracting(Entry::message).containsExactly(messages.split("\\|", -1));
+    }
+
     @Test
     void shouldLeaveOutEntriesOfALowerEpochThatATruncationHasLeft() throws IOException {
         byte[] first = {};
