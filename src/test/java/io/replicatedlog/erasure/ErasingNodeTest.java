@@ -342,7 +342,12 @@ class ErasingNodeTest extends LoneNode {
     }
 
     private long expiries() {
-        return node.streams().named(Erasure.STREAM).page(node.storage().log().start(), 100, Long.MAX_VALUE).entries().stream()
+        return node
+                .streams()
+                .named(Erasure.STREAM)
+                .page(node.storage().log().start(), 100, Long.MAX_VALUE)
+                .entries()
+                .stream()
                 .filter(entry -> entry.message().contains("expired after"))
                 .count();
     }

@@ -49,7 +49,14 @@ class LateCopiesTest extends LoneNode {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, mail, 0, true", "0, cart, 0, false", "0, cart, 1, false", "0, mail, 9, false", "2, mail, 0, true", "2, cart, 1, false"})
+    @CsvSource({
+        "0, mail, 0, true",
+        "0, cart, 0, false",
+        "0, cart, 1, false",
+        "0, mail, 9, false",
+        "2, mail, 0, true",
+        "2, cart, 1, false"
+    })
     void shouldEraseOnlyTheNewCopiesOfErasedEntries(long start, String stream, long original, boolean isErased) {
         copies.run();
         sample.stored.trim(start);

@@ -65,7 +65,8 @@ class SelectionsTest {
     void shouldRuleNothingOutWhileTheIndexIsBehind() {
         IntStream.range(0, 3).forEach(i -> sample.append("mail", "m"));
         IndexLimits neverWaiting = new IndexLimits(128, 10_000, -1, 10_000, 15_000);
-        Selections blind = new Selections(sample.stored, SampleStreams.of(sample.stored, new CommittedOffset(3), neverWaiting));
+        Selections blind =
+                new Selections(sample.stored, SampleStreams.of(sample.stored, new CommittedOffset(3), neverWaiting));
 
         assertThat(blind.places(new Erasure("cart*", 3), 0)).containsExactly(new Selections.Place("", 0, 3));
         assertThat(blind.overlaps(new Selections.Place("cart", 0, 3), 0, 3)).isTrue();

@@ -147,8 +147,8 @@ class KnownKeysTest {
 
     private void learn(Gap gap, List<Entry> entries, long presentMs) {
         window.learn(gap, SampleRecords.records(entries), 0, presentMs);
-        entries.forEach(entry ->
-                window.unread(entry.key()).ifPresent(one -> window.read(entry.key(), one, List.of(entry))));
+        entries.forEach(
+                entry -> window.unread(entry.key()).ifPresent(one -> window.read(entry.key(), one, List.of(entry))));
     }
 
     private static List<Entry> entries(long from, long until) {

@@ -56,7 +56,9 @@ class TrimEffectsTest extends LoneNode {
             sample.append("consumer:billing", "{\"streams\":\"order-*\",\"next\":0}");
         }
 
-        assertThat(TrimEffects.of(1, List.of("audit-*"), sample.log, new RacingClock()).isComplete()).isFalse();
+        assertThat(TrimEffects.of(1, List.of("audit-*"), sample.log, new RacingClock())
+                        .isComplete())
+                .isFalse();
     }
 
     private TrimEffects effects(long before, String... rules) {

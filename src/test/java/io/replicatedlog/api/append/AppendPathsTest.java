@@ -489,7 +489,8 @@ class AppendPathsTest {
                 () -> new ForwardedRequest("/", Map.of(), body));
         Appends appends = cluster.primary.beans.get(Appends.class);
 
-        assertThat(Stream.generate(() -> appends.submit(submission).toCompletableFuture()).limit(110))
+        assertThat(Stream.generate(() -> appends.submit(submission).toCompletableFuture())
+                        .limit(110))
                 .filteredOn(result -> !result.isDone())
                 .hasSizeBetween(95, 100);
     }

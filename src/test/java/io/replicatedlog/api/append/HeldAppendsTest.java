@@ -172,7 +172,12 @@ class HeldAppendsTest implements HeldAppends.Node {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false, false, false", "false, false, false, true", "true, true, false, true", "true, false, true, true"})
+    @CsvSource({
+        "true, false, false, false",
+        "false, false, false, true",
+        "true, true, false, true",
+        "true, false, true, true"
+    })
     void shouldKeepAllButWhatThePrimaryIsStoringWithoutAKey(
             boolean isPrimary, boolean isRefusedAtOnce, boolean hasKey, boolean isRepeated) {
         CompletableFuture<AppendResult> first =
@@ -247,7 +252,8 @@ class HeldAppendsTest implements HeldAppends.Node {
     private static Submission submission(String lines, boolean isPatient) {
         byte[] body = utf8(lines.replace('\'', '"'));
         List<Submission.Item> items = AppendLine.readAll(body, Requests.config());
-        return new Submission(null, items, items.size() > 1, isPatient, () -> new ForwardedRequest("/", Map.of(), body));
+        return new Submission(
+                null, items, items.size() > 1, isPatient, () -> new ForwardedRequest("/", Map.of(), body));
     }
 
     private static AppendResult failed(ProblemType type) {

@@ -104,8 +104,11 @@ class SalvageTest {
 
         salvage();
 
-        assertThat(salvaged).usingRecursiveFieldByFieldElementComparatorOnFields("epoch", "group").isEqualTo(written);
-        assertThat(salvaged.subList(from, until)).allMatch(blank -> blank.message().isEmpty() && blank.timestamp() == 10);
+        assertThat(salvaged)
+                .usingRecursiveFieldByFieldElementComparatorOnFields("epoch", "group")
+                .isEqualTo(written);
+        assertThat(salvaged.subList(from, until))
+                .allMatch(blank -> blank.message().isEmpty() && blank.timestamp() == 10);
     }
 
     @ParameterizedTest
