@@ -102,7 +102,14 @@ class EraseTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--offset -1, at least 0", "--offset 10 --log-id ID, is not committed", "--yes, Give either"})
+    @CsvSource({
+        "--offset -1, at least 0",
+        "--offset 10 --log-id ID, is not committed",
+        "--offset 10, is not committed",
+        "a --offset 3, Give either",
+        "--offset 3 --until 1d, Give either",
+        "--yes, Give either"
+    })
     void shouldSendNothingForAnEntryThatCannotBeMeant(String arguments, String cause) {
         String id = new UUID(1, 1).toString();
         try (StubNode node = new StubNode()) {

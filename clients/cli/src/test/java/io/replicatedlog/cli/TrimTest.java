@@ -76,6 +76,15 @@ class TrimTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"-1, at least 0", "11, beyond the end"})
+    void shouldSendNothingForAnOffsetOutsideOfTheLog(long offset, String cause) {
+        state(LOG);
+
+        assertThat(run("trim " + offset).err()).contains(cause);
+        assertThat(sent()).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource({"false, is an archive of log", "true, replaced meanwhile"})
     void shouldNotTrustTheArchiveOfAnotherLog(boolean isSameAtFirst, String cause) throws IOException {
         archiveThreeDays();
@@ -89,6 +98,15 @@ class TrimTest {
         assertThat(result.err()).contains(cause);
         assertThat(result.status()).isOne();
         assertThat(sent()).isEmpty();
+    }
+
+    @Test
+    void shouldNotAskWhatIsConfirmed() {
+        state(LOG).on("/trim", 200, "{'start':5}");
+
+        assertThat(box.onTerminal("n", "trim", "5", "--yes")).doesNotContain("[y/N]");
+
+        assertThat(sent()).containsExactly("{'before':5}");
     }
 
     @Test
