@@ -30,6 +30,14 @@ class SeenRequestsTest {
     }
 
     @Test
+    void shouldRememberARequestWhenTheNextOneBeginsTheRingAnew() {
+        assertThat(LongStream.of(WINDOW - 1, WINDOW))
+                .allMatch(number -> seen.arrived(id(number)).isEmpty());
+
+        assertInDoubt(WINDOW - 1);
+    }
+
+    @Test
     void shouldAdmitNewRequestsAndNoOldOneWhenTheWindowMoves() {
         assertThat(LongStream.range(0, 2L * WINDOW + 5)
                         .filter(number -> seen.arrived(id(number)).isPresent()))

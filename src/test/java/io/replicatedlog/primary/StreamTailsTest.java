@@ -153,6 +153,39 @@ class StreamTailsTest {
     }
 
     @Test
+    void shouldAcceptAnExistingStreamBeyondTheLimit() {
+        append("a", "b", "c", "d");
+
+        assertThatCode(() -> check(List.of("a"))).doesNotThrowAnyException();
+    }
+
+    @Test
+    void shouldCountNeitherIndexedNorLostStreamsAsNew() {
+        append("a", "b");
+        committed.raise(log.end());
+        streams.follow();
+        AppendStreams lost = new AppendStreams(List.of("lost"), Map.of());
+        tails.appended(lost, tails.lookUp(lost), log.end());
+        tails.start(log.end());
+
+        append("a", "");
+
+        assertThatCode(() -> check(List.of("c"))).doesNotThrowAnyException();
+    }
+
+    @Test
+    void shouldStillCountUncommittedStreamsWhenItDropsTheIndexedOnes() {
+        StreamTails roomy = new StreamTails(streams, 1_001);
+        AppendStreams all = new AppendStreams(
+                IntStream.range(0, 1_001).mapToObj(i -> "s" + i).toList(), Map.of());
+        roomy.appended(all, roomy.lookUp(all), 0);
+        AppendStreams next = new AppendStreams(List.of("next"), Map.of());
+
+        assertThatThrownBy(() -> roomy.check(next, roomy.lookUp(next), 0, 1_001))
+                .hasMessageContaining("the limit");
+    }
+
+    @Test
     void shouldKeepTheUncommittedEntriesWhenItDropsTheIndexedOnes() {
         append("a");
         committed.raise(1);
