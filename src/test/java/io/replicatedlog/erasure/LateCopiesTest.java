@@ -69,12 +69,14 @@ class LateCopiesTest extends LoneNode {
 
     @Test
     void shouldAskAgainUntilTheErasureIsCommitted() {
+        CompletableFuture<Void> lost = new CompletableFuture<>();
         answer = () -> {
-            throw REFUSAL;
+            if (requests.size() == 1) {
+                throw REFUSAL;
+            }
+            return lost;
         };
         copies.run();
-        CompletableFuture<Void> lost = new CompletableFuture<>();
-        answer = () -> lost;
         copies.run();
         copy("cart", 1);
         copies.run();

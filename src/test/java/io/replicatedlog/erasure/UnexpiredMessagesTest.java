@@ -85,6 +85,9 @@ class UnexpiredMessagesTest {
         sample.append("mail", "m");
         unexpired.follow(LOG);
         unexpired.forget(new Erasure("mail", 1));
+        long cart = sample.append("cart", "m");
+        unexpired.follow(LOG);
+        sample.erase(cart);
 
         unexpired.follow(new UUID(1, 2));
 

@@ -86,6 +86,16 @@ class KnownKeysTest {
     }
 
     @Test
+    void shouldKnowPlainKeysBesideThatOfAnErasedEntry() {
+        List<Entry> entries = entries(0, 2);
+        require(0, 2, 0);
+
+        learn(gap(0), List.of(entries.get(0).erased(), entries.get(1)), 0);
+
+        assertThat(List.of(find("k0"), find("k1"))).containsExactly("0", "1");
+    }
+
+    @Test
     void shouldForgetTheKeysOfAReplacedLog() {
         load(4, 0);
 
