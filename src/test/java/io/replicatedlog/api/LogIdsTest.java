@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.api.append.SampleCluster;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.NodeConfigReader;
 import jakarta.enterprise.inject.Instance;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -16,8 +20,12 @@ import jakarta.ws.rs.core.MultivaluedMap;
 import jakarta.ws.rs.core.UriInfo;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.net.URI;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +69,38 @@ class LogIdsTest {
         assertThat(outcome(() -> filter.filter(request(id(header), query)))).isEqualTo(atOnce);
         assertThat(outcome(LogIds.repeatedCheck(stub(HttpServletRequest.class, (name, key) -> properties.get(key)))))
                 .isEqualTo(afterWait);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, true, passes", "none, false, NOT_READY", "unfinished, true, NOT_READY", "whole, false, passes"})
+    void shouldLetNoMissingOrHalfCopiedLogPassForAWholeOne(String log, String mayCreateLog, String expected)
+            throws NoSuchMethodException {
+        Identity empty = Identity.create(new UUID(2, 2));
+        Identity following = empty.following(
+                        new Epoch(SampleCluster.LOG_ID, 7),
+                        Optional.of(new UUID(3, 3)),
+                        Optional.of(URI.create("http://primary:8080")),
+                        Optional.empty())
+                .complete();
+        Identity stored = Map.of("none", empty, "unfinished", following, "whole", following.matchedEpoch())
+                .get(log);
+        NodeConfig config = new NodeConfigReader(
+                        name -> Optional.of(mayCreateLog).filter(any -> "replicatedlog.create-log".equals(name)),
+                        1 << 30,
+                        type -> false)
+                .read();
+        // The filter asks for the identity first, and only once.
+        Iterator<Object> beans = List.of(stub(IdentityStore.class, (name, none) -> stored), config)
+                .iterator();
+        Method method = LogIdsTest.class.getDeclaredMethod("read");
+        LogIds filter = new SampleBeans()
+                .with(ResourceInfo.class, stub(ResourceInfo.class, (name, none) -> method))
+                .with(Instance.class, stub(Instance.class, (name, none) -> beans.next()))
+                .with(HttpServletResponse.class, stub(HttpServletResponse.class, (name, any) -> null))
+                .get(LogIds.class);
+
+        assertThat(outcome(() -> filter.filter(request(null, new MultivaluedHashMap<>()))))
+                .isEqualTo(expected);
     }
 
     void read() {
