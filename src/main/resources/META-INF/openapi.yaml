@@ -1746,7 +1746,7 @@ components:
           description: "Up to ten entries that the owner is failing on, the oldest first"
         failed: { type: integer, format: int64, description: "The number of dead letters that are neither retried nor dismissed" }
         retrying: { type: boolean, description: "True until an instance has finished a retry" }
-        mayHaveLost: { type: boolean, description: "True if a trim may have removed unhandled entries" }
+        mayHaveLost: { type: boolean, description: "True if a trim may have removed unhandled entries, or an inbox has found a loss after a restore" }
         waiting: { type: string, description: "Why the handler is unavailable" }
         unread: { $ref: "#/components/schemas/UnreadEntries" }
         streams: { type: string, description: "What the consumer reads" }

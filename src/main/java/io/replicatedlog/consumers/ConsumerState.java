@@ -116,7 +116,7 @@ public record ConsumerState(
             problems.add(failed + " failed" + (position.isRetrying() ? ", retrying" : ""));
         }
         if (mayHaveLost) {
-            problems.add("may have lost trimmed entries");
+            problems.add("may have lost entries");
         }
         return problems;
     }

@@ -244,6 +244,11 @@ public class Events<E> {
         return classes.toEvent(message, isIgnored, () -> "The message");
     }
 
+    /** Adds one to {@link LogClient#rejectedEvents}. The outbox calls this method; applications do not. */
+    public void countRejected() {
+        log.countRejected(type());
+    }
+
     private Optional<E> toEvent(String message, long offset, String stream) {
         return classes.toEvent(message, isIgnored, () -> "Entry " + offset + " of " + stream);
     }

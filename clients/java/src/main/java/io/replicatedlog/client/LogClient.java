@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,6 +59,7 @@ public class LogClient implements AutoCloseable {
     private final LogWriter writer;
     private final LogReader reader;
     private final ConsumerInstances consumers;
+    private final Map<String, Long> rejectedEvents = new ConcurrentHashMap<>();
     private final Runnable stopThreads;
     private final Function<Class<?>, EventMapper> mappers;
 
@@ -396,6 +398,15 @@ public class LogClient implements AutoCloseable {
     /** Returns how many duplicates the inbox of each running consumer has dropped, if any, by the consumer's name. Sends no request. */
     public Map<String, Long> droppedDuplicates() {
         return consumers.duplicates();
+    }
+
+    /** Returns how many calls of an outbox with this client's {@link #events} have failed, by the simple name of its class of events. Sends no request. */
+    public Map<String, Long> rejectedEvents() {
+        return Map.copyOf(rejectedEvents);
+    }
+
+    void countRejected(Class<?> type) {
+        rejectedEvents.merge(type.getSimpleName(), 1L, Long::sum);
     }
 
     /** Returns the {@linkplain LogConsumer#failure failure} of each consumer that has one, also if it has ended the consumer. Sends no request. */

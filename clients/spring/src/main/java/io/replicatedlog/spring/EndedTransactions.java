@@ -1,7 +1,6 @@
 package io.replicatedlog.spring;
 
-import java.util.Collections;
-import java.util.Set;
+import java.util.Map;
 import java.util.WeakHashMap;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -18,9 +17,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class EndedTransactions implements BeanPostProcessor {
 
-    /** The connection holders whose transaction has ended. */
-    private final ThreadLocal<Set<Object>> ended =
-            ThreadLocal.withInitial(() -> Collections.newSetFromMap(new WeakHashMap<>()));
+    private enum State {
+        OPEN,
+        HAS_EVENTS,
+        ENDED
+    }
+
+    /** By the connection holder of each transaction. */
+    private final ThreadLocal<Map<Object, State>> states = ThreadLocal.withInitial(WeakHashMap::new);
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -36,13 +40,20 @@ final class EndedTransactions implements BeanPostProcessor {
                                 .ifPresent(EndedTransactions.this::watch);
                     }
                 }
+
+                @Override
+                public void beforeCommit(TransactionExecution transaction) {
+                    SpringTransactions.poolOf(manager)
+                            .filter(pool -> transaction.isNewTransaction() && stateOf(pool) == State.HAS_EVENTS)
+                            .ifPresent(pool -> SpringTransactions.requireNotAborted((DataSource) pool));
+                }
             });
         }
         return bean;
     }
 
     private void watch(Object holder) {
-        ended.get().remove(holder);
+        states.get().put(holder, State.OPEN);
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public int getOrder() {
@@ -51,18 +62,32 @@ final class EndedTransactions implements BeanPostProcessor {
 
             @Override
             public void afterCommit() {
-                ended.get().add(holder);
+                states.get().put(holder, State.ENDED);
             }
 
             @Override
             public void afterCompletion(int status) {
-                ended.get().add(holder);
+                states.get().put(holder, State.ENDED);
             }
         });
     }
 
     /** Returns whether the calling thread's transaction on this pool has ended. */
     boolean hasEnded(DataSource pool) {
-        return ended.get().contains(TransactionSynchronizationManager.getResource(pool));
+        return stateOf(pool) == State.ENDED;
+    }
+
+    /**
+     * Makes the commit check the calling thread's transaction after all synchronizations. Spring never calls a synchronization that is
+     * registered in the phase {@code BEFORE_COMMIT}.
+     *
+     * @return false if this class has not seen the transaction begin
+     */
+    boolean checkBeforeCommit(DataSource pool) {
+        return states.get().replace(TransactionSynchronizationManager.getResource(pool), State.HAS_EVENTS) != null;
+    }
+
+    private State stateOf(Object pool) {
+        return states.get().get(TransactionSynchronizationManager.getResource(pool));
     }
 }

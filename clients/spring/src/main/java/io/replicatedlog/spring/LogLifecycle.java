@@ -127,6 +127,12 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         return running.map(parts -> parts.jobs().problemsWith(parts.log())).orElse(Map.of());
     }
 
+    long rejectedEvents() {
+        return running.stream()
+                .flatMap(parts -> parts.log().rejectedEvents().values().stream())
+                .reduce(0L, Long::sum);
+    }
+
     Map<String, String> counts() {
         return running.map(parts -> ServiceJobs.countsOf(parts.log())).orElse(Map.of());
     }

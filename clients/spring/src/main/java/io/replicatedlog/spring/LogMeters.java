@@ -15,17 +15,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class LogMeters implements MeterBinder, ListenerObserver {
     private final List<MeterRegistry> registries = new CopyOnWriteArrayList<>();
     private final Gauge.Builder<?> problems;
+    private final FunctionCounter.Builder<?> rejected;
     private final Map<String, MeterBinder> listeners = new TreeMap<>();
 
     LogMeters(LogLifecycle lifecycle) {
         problems = Gauge.builder(
                 "replicatedlog.problems", () -> lifecycle.problems().size());
+        rejected = FunctionCounter.builder("replicatedlog.outbox.rejected", lifecycle, LogLifecycle::rejectedEvents);
     }
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
         registries.add(registry);
         problems.register(registry);
+        rejected.register(registry);
         listeners.values().forEach(meters -> meters.bindTo(registry));
     }
 

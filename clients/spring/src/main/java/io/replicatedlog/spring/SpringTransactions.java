@@ -137,22 +137,28 @@ final class SpringTransactions implements Transactions {
 
     @Override
     public void checkBeforeCommit() {
-        TransactionSynchronizationManager.registerSynchronization(new CommitCheck(pool));
+        if (!ended.map(all -> all.checkBeforeCommit(pool)).orElse(false)) {
+            TransactionSynchronizationManager.registerSynchronization(new CommitCheck(pool));
+        }
     }
 
     /** Spring keeps one of equal callbacks. Being unordered, it follows those that were registered before. */
     private record CommitCheck(DataSource pool) implements TransactionSynchronization {
         @Override
         public void beforeCommit(boolean isReadOnly) {
-            Connection connection = DataSourceUtils.getConnection(pool);
-            try {
-                Transactions.requireNotAborted(connection);
-            } catch (SQLException e) {
-                throw new UnexpectedRollbackException(
-                        "The transaction cannot commit its events. Let SQL errors propagate, or use a savepoint", e);
-            } finally {
-                DataSourceUtils.releaseConnection(connection, pool);
-            }
+            requireNotAborted(pool);
+        }
+    }
+
+    static void requireNotAborted(DataSource pool) {
+        Connection connection = DataSourceUtils.getConnection(pool);
+        try {
+            Transactions.requireNotAborted(connection);
+        } catch (SQLException e) {
+            throw new UnexpectedRollbackException(
+                    "The transaction cannot commit its events. Let SQL errors propagate, or use a savepoint", e);
+        } finally {
+            DataSourceUtils.releaseConnection(connection, pool);
         }
     }
 

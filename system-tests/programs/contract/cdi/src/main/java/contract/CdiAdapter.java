@@ -5,8 +5,12 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.cdi.ApplicationExecutor;
 import io.replicatedlog.postgres.messaging.Inbox;
 import io.replicatedlog.postgres.messaging.Outbox;
+import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.ObservesAsync;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.event.TransactionPhase;
 import jakarta.enterprise.inject.Instance;
@@ -51,12 +55,32 @@ public class CdiAdapter implements Adapter {
     @Inject
     jakarta.enterprise.event.Event<Committing> completions;
 
+    @Inject
+    Request request;
+
+    @Inject
+    RequestContextController requests;
+
     @PersistenceContext
     EntityManager entities;
 
     public record Committed(Runnable then) {}
 
     public record Committing(Runnable first) {}
+
+    @RequestScoped
+    public static class Request {
+        private Runnable last;
+
+        public void atEnd(Runnable work) {
+            last = work;
+        }
+
+        @PreDestroy
+        void end() {
+            last.run();
+        }
+    }
 
     @ApplicationScoped
     public static class Methods {
@@ -75,6 +99,10 @@ public class CdiAdapter implements Adapter {
         }
 
         void on(@Observes(during = TransactionPhase.AFTER_SUCCESS) Committed event) {
+            event.then().run();
+        }
+
+        void later(@ObservesAsync Committed event) {
             event.then().run();
         }
     }
@@ -114,6 +142,20 @@ public class CdiAdapter implements Adapter {
             inNewTransaction(work);
             work.run();
         })));
+    }
+
+    @Override
+    public int unnoticed(Runnable work) {
+        inNewTransaction(() -> commits.fire(new Committed(work)));
+        commits.fireAsync(new Committed(work));
+        requests.activate();
+        request.atEnd(work);
+        try {
+            requests.deactivate();
+        } catch (IllegalStateException e) {
+            // A container may also pass the exception on.
+        }
+        return 3;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.postgres.messaging.Inbox;
 import io.replicatedlog.postgres.messaging.Outbox;
 import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
 
 /** What differs between the frameworks. Each one implements it as its users would. */
 public interface Adapter {
@@ -33,6 +34,16 @@ public interface Adapter {
     /** Runs the work once for each way in which the framework calls back after a commit. */
     default void afterCommit(Runnable work) throws Exception {
         throw new UnsupportedOperationException();
+    }
+
+    /**
+     * Runs the work once in each place that has no transaction, and from which no exception reaches the caller.
+     *
+     * @return the number of places
+     */
+    default int unnoticed(Runnable work) {
+        CompletableFuture.runAsync(work);
+        return 1;
     }
 
     /** Runs the work just before the current transaction commits. */

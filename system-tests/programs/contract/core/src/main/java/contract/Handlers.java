@@ -20,6 +20,13 @@ record Handlers(Adapter adapter, String name) {
         String stream = "order-" + name;
         return switch (kind) {
             case "raw" -> adapter.inbox().consume(name, stream, QUICK, entry -> save(entry, orderIn(entry)));
+            case "late" ->
+                adapter.inbox()
+                        .consume(
+                                name,
+                                stream,
+                                QUICK.fromEnd().withErasures(),
+                                entry -> save(entry, entry.erasure() ? "erasure" : orderIn(entry)));
             case "copying" -> adapter.inbox().consume(name, stream + "-*", QUICK.withErasures(), this::copy);
             case "upserting" ->
                 adapter.log().consume(name, stream.replace("-plain", "") + "-*", QUICK.withErasures(), this::upsert);

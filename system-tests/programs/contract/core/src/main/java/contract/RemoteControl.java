@@ -49,6 +49,9 @@ public final class RemoteControl implements Runnable {
             return switch (words[0]) {
                 case "health" -> adapter.health();
                 case "active" -> Boolean.toString(consumers.get(words[1]).isActive());
+                case "append-unnoticed" ->
+                    Integer.toString(adapter.unnoticed(
+                            () -> adapter.outbox().append("order-" + words[1], new Event.Billed("lost"))));
                 case "after-commit" -> {
                     List<String> responses = new ArrayList<>();
                     adapter.afterCommit(() -> responses.add(respond("join", words[1])));
@@ -95,6 +98,11 @@ public final class RemoteControl implements Runnable {
                     adapter.outbox().append(stream, new Event.Billed("swallowed"));
                     adapter.swallowSqlError();
                 });
+            case "swallow-before-commit" ->
+                adapter.inNewTransaction(() -> adapter.beforeCommit(() -> {
+                    adapter.outbox().append(stream, new Event.Billed("swallowed"));
+                    adapter.swallowSqlError();
+                }));
             case "before-commit" -> adapter.inNewTransaction(() -> adapter.beforeCommit(() -> respond("join", name)));
             case "join" -> adapter.outbox().append(stream, new Event.Billed("joined"));
             case "erase" -> adapter.inNewTransaction(() -> adapter.outbox().erase(stream, "a request"));

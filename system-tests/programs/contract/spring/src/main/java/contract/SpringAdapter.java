@@ -104,6 +104,12 @@ public record SpringAdapter(
     }
 
     @Override
+    public int unnoticed(Runnable work) {
+        inNewTransaction(() -> context.publishEvent(new Committed(work)));
+        return 1;
+    }
+
+    @Override
     public void beforeCommit(Runnable work) {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override

@@ -56,6 +56,8 @@ final class ContractService implements AutoCloseable {
                 .with("REPLICATEDLOG_OUTBOX_NAME", "shop")
                 .with("REPLICATEDLOG_CONSUMER_CRAW_ID_FIELD", "order")
                 .with("REPLICATEDLOG_CONSUMER_CTYPED_ID_FIELD", "order")
+                .with("REPLICATEDLOG_CONSUMER_CHISTORY_FROM", "start")
+                .with("REPLICATEDLOG_CONSUMER_CHISTORY_ERASURES", "false")
                 .with("REPLICATEDLOG_CONSUMER_COFF_ENABLED", "false")
                 .start();
     }

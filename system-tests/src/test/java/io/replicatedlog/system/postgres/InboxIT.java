@@ -244,25 +244,6 @@ class InboxIT extends BesideDatabase {
     }
 
     @Test
-    void shouldReportWhatWasErasedSinceTheBackupUntilARestart() {
-        LogConsumer consumer = consume(QUICK);
-        awaitPosition("billing", append("a"));
-        Path backup = db.dump();
-        long erased = append("erased");
-        awaitPosition("billing", append("b"));
-        post(log, "erase", "{'offset':" + erased + "}");
-
-        db.restore(backup);
-
-        awaitEffects("a", "b");
-        soon().until(() -> consumer.failure().orElse("").contains("erased entries, from offset " + erased + " on"));
-        consumer.close();
-        LogConsumer restarted = consume(QUICK);
-        awaitPosition("billing", append("c"));
-        assertThat(restarted.failure()).isEmpty();
-    }
-
-    @Test
     void shouldReportWhatItSkipsByBeginningAtTheEndOfARestoredLog() {
         String handled = "{\"eventId\":1}";
         String waiting = "{\"eventId\":2}";
@@ -275,10 +256,14 @@ class InboxIT extends BesideDatabase {
 
         LogConsumer consumer = consume(QUICK.fromEnd());
 
-        soon().until(() -> consumer.failure().orElse("").endsWith("rewind billing --to " + resent));
+        soon().until(() -> consumer.failure().orElse("").endsWith("consumers dismiss billing"));
+        consumer.close();
+        LogConsumer restarted = consume(QUICK.fromEnd());
+        soon().until(() -> restarted.failure().orElse("").endsWith("consumers dismiss billing"));
         post(log, "consumers/billing/rewind", "{'to':" + resent + "}");
         awaitEffects(handled, waiting);
-        assertThat(consumer.failure()).isEmpty();
+        post(log, "consumers/billing/dismiss", "{}");
+        soon().until(() -> restarted.failure().isEmpty());
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -55,10 +56,13 @@ final class MessagingContract {
         boolean isJackson = adapter.isSpring() || !adapter.hasFramework();
         return Stream.of(
                         scenario("ended", adapter.hasFramework(), this::rejectsAnAppendAfterTheCommit),
+                        scenario("silent", true, this::reportsEachRejectedAppend),
                         scenario("separate", true, this::derivesIdsOnlyInTheInboxsTransaction),
                         scenario("apart", adapter.hasFramework(), this::rejectsAHandlerWithATransactionOfItsOwn),
                         scenario("standby", true, this::redoesNothingForAnotherDatabase),
                         scenario("tenant", adapter.isSpring(), this::rejectsARowThatNoRelayReads),
+                        scenario("history", true, this::letsASettingUndoAnOptionOfTheCode),
+                        scenario("lost", true, this::reportsErasedWorkUntilItIsDismissed),
                         scenario("id", true, this::keepsOneIdUnderAnySpelling),
                         scenario("settings", true, this::appliesTheSettingsInEveryOverload),
                         scenario("invalid", true, this::rejectsEventsThatWouldBeDroppedOrChanged),
@@ -73,6 +77,10 @@ final class MessagingContract {
                                 "pooler",
                                 adapter == ContractAdapter.JDBC_SNAKE_CASE,
                                 this::namesTheRemedyBehindAPooler),
+                        scenario(
+                                "idle",
+                                adapter != ContractAdapter.JDBC && adapter != ContractAdapter.BOOT_3_JDBC,
+                                this::countsATimeoutOfThePoolerAsAnAttempt),
                         scenario("strict", adapter == ContractAdapter.QUARKUS, this::namesTheRemedyForAStrictPool))
                 .flatMap(Optional::stream);
     }
@@ -110,6 +118,68 @@ final class MessagingContract {
         assertThat(service.ask("join", name)).contains("no transaction", "@Transactional");
         service.run("before-commit", name);
         assertThat(rows()).hasSize(2);
+    }
+
+    /** The service lets its framework swallow each exception. */
+    private void reportsEachRejectedAppend() {
+        long before = rejections();
+
+        int rejected = Integer.parseInt(service.ask("append-unnoticed", name));
+
+        soon().untilAsserted(() -> assertThat(rejections()).isEqualTo(before + rejected));
+        soon().untilAsserted(() -> assertThat(service.printed().lines())
+                .filteredOn(line -> line.contains("rejected an event for the stream order-" + name + ":"))
+                .hasSize(rejected));
+        assertThat(rejected).isPositive();
+        assertThat(rows()).isEmpty();
+    }
+
+    private long rejections() {
+        return Pattern.compile("rejected:Event=(\\d+)")
+                .matcher(service.ask("health"))
+                .results()
+                .mapToLong(count -> Long.parseLong(count.group(1)))
+                .sum();
+    }
+
+    /** {@link ContractService} sets {@code from=start} and {@code erasures=false} for this consumer. */
+    private void letsASettingUndoAnOptionOfTheCode() {
+        service.run("pay", "chistory", "old");
+        soon().until(() -> !log.messages("order-chistory").isEmpty());
+
+        service.run("start", "chistory", "late");
+        awaitEffects("chistory", "old");
+        post(log, "erase", "{'streams':'order-chistory'}");
+        service.run("pay", "chistory", "new");
+
+        awaitEffects("chistory", "old", "new");
+    }
+
+    private void reportsErasedWorkUntilItIsDismissed() {
+        service.run("start", name, "raw");
+        log.append("order-" + name, "a", 2, 30_000);
+        awaitEffects(name, "a");
+        awaitPosition(name);
+        service.run("stop", name);
+        String state = db.one("SELECT checkpoint FROM inbox_state WHERE consumer = '" + name + "'");
+        service.run("start", name, "raw");
+        long erased = log.append("order-" + name, "b", 2, 30_000).offset();
+        awaitEffects(name, "a", "b");
+        service.run("stop", name);
+        post(log, "erase", "{'offset':" + erased + "}");
+        db.sql("UPDATE inbox_state SET checkpoint = '" + state + "' WHERE consumer = '" + name + "'");
+
+        service.run("start", name, "raw");
+        awaitHealth("consumers dismiss " + name);
+        service.run("stop", name);
+        service.run("start", name, "raw");
+
+        awaitHealth("consumers dismiss " + name);
+        assertThat(service.printed())
+                .containsOnlyOnce(
+                        "Consumer " + name + " may lack the effects of erased entries, from offset " + erased);
+        post(log, "consumers/" + name + "/dismiss", "{}");
+        soon().untilAsserted(() -> assertThat(service.ask("health")).doesNotContain("consumer:" + name));
     }
 
     private void derivesIdsOnlyInTheInboxsTransaction() {
@@ -196,6 +266,7 @@ final class MessagingContract {
 
     private void reportsACommitThatPostgresRollsBack() {
         assertThat(service.ask("swallow", name)).contains("transaction is aborted");
+        assertThat(service.ask("swallow-before-commit", name)).contains("transaction is aborted");
         assertThat(rows()).isEmpty();
 
         pay("swallows", "good");
@@ -318,6 +389,19 @@ final class MessagingContract {
         service.run("start", name, "raw");
         soon().untilAsserted(() ->
                 assertThat(service.printed()).containsPattern("Consumer " + name + " .*max_prepared_statements"));
+    }
+
+    private void countsATimeoutOfThePoolerAsAnAttempt() throws IOException {
+        int pooler = BesideDatabase.postgres.startPooler("idle_transaction_timeout = 1");
+        service.restartWith(
+                "DATABASE_URL", "jdbc:postgresql://127.0.0.1:" + pooler + "/" + db.name + "?prepareThreshold=0");
+        pay("slow");
+
+        service.run("start", name, "billing");
+
+        awaitDeadLetter("idle_transaction_timeout");
+        pay("quick");
+        awaitEffects(name, "quick");
     }
 
     private void namesTheRemedyForAStrictPool() throws IOException {

@@ -231,7 +231,7 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
 
         awaitMetric("lost\\{consumer=\"late\".* 1.0", true);
         await().atMost(SOON).until(() -> new Consumers(log).report("late").isPresent());
-        assertThat(command("consumers")).containsPattern("late .* may have lost trimmed entries\n");
+        assertThat(command("consumers")).containsPattern("late .* may have lost entries\n");
         command("consumers", "dismiss", "late");
         awaitMetric("lost\\{consumer=\"late\".* 0.0", true);
 

@@ -7,7 +7,6 @@ import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import io.replicatedlog.client.internal.json.ClientJson;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,16 +27,13 @@ final class CheckpointRules {
     private final String self;
     private final PositionLog log;
     private final CheckpointStore store;
-    private final Consumer<String> warnings;
+    private final Reports reports;
 
     private final DatabaseConflict conflict;
     private final ErasedWork erasedWork;
 
     /** {@code null} before the first takeover, and after the log was replaced. */
     private volatile Term term;
-
-    /** The report of entries that were passed after a restore of the log. The next claim, as after a rewind, ends it. */
-    private volatile Optional<String> passed = Optional.empty();
 
     /** The last position that needs no further checkpoint. */
     private Term.Position settled;
@@ -50,6 +46,14 @@ final class CheckpointRules {
 
     private List<?> compared = List.of();
 
+    /** Receives what an operator must know. */
+    interface Reports {
+        void warn(String text);
+
+        /** The database may lack entries below this offset for good. The position is to record that until an operator dismisses it. */
+        default void lost(Bookmark below) {}
+    }
+
     CheckpointRules(
             Assignment assignment,
             boolean hasErasures,
@@ -57,15 +61,15 @@ final class CheckpointRules {
             PositionLog log,
             CheckpointStore store,
             LongSupplier clockMs,
-            Consumer<String> warnings) {
+            Reports reports) {
         this.conflict = new DatabaseConflict(clockMs);
-        this.erasedWork = new ErasedWork(log, assignment.streams(), warnings);
+        this.erasedWork = new ErasedWork(log, assignment.streams(), reports);
         this.assignment = assignment;
         this.hasErasures = hasErasures;
         this.self = self;
         this.log = log;
         this.store = store;
-        this.warnings = warnings;
+        this.reports = reports;
     }
 
     /**
@@ -96,10 +100,6 @@ final class CheckpointRules {
 
     Optional<String> conflict() {
         return conflict.report();
-    }
-
-    Optional<String> passed() {
-        return passed;
     }
 
     /** Stays empty for a handler that receives erasures, because it decides itself what outlasts them. */
@@ -207,7 +207,7 @@ final class CheckpointRules {
         String own = store.name();
         boolean isForeign = !own.equals(catchUp.get().database());
         if (isForeign) {
-            warnings.accept(conflict.note(own, catchUp.get().database()));
+            reports.warn(conflict.note(own, catchUp.get().database()));
         }
         return isForeign;
     }
@@ -216,7 +216,7 @@ final class CheckpointRules {
         FeedEvent.Entry newest = history.newest().orElseThrow();
         String back = history.catchUp(position, hasErasures, store.name(), isReply);
         if (log.append(back, new Bookmark(newest.logId(), newest.offset() + 1)) && !isReply) {
-            warnings.accept("goes back to offset " + history.catchUpStart(position, false)
+            reports.warn("goes back to offset " + history.catchUpStart(position, false)
                     + ", because its database may lack handled entries, as after a restore");
         }
     }
@@ -224,12 +224,13 @@ final class CheckpointRules {
     /** Fences the predecessor before it looks for lost entries. The old checkpoint stays until then, because it reveals a restored log. */
     private void claim(Term current, Optional<String> stored, PositionHistory history) {
         Checkpoint first = history.newCheckpoint();
-        passed = history.passedByNewStart()
-                .map(entry -> "began at the end of a restored log, so it has skipped the entries from offset "
-                        + entry.offset()
-                        + " on. Unless they are older than the consumer, run: replicated-log consumers rewind "
-                        + assignment.name() + " --to " + entry.offset());
-        passed.ifPresent(warnings);
+        history.passedByNewStart().ifPresent(entry -> {
+            reports.warn(
+                    "began at the end of a restored log, so it has skipped the entries from offset " + entry.offset()
+                            + " on. Unless they are older than the consumer, run: replicated-log consumers rewind "
+                            + assignment.name() + " --to " + entry.offset());
+            reports.lost(new Bookmark(entry.logId(), first.stored().next()));
+        });
         store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> {
             requireKnownEntries(history, claim);
             claim.store(first.toJson());

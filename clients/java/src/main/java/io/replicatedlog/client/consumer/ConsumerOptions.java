@@ -168,6 +168,11 @@ public final class ConsumerOptions {
         return with(copy -> copy.isFromEnd = true);
     }
 
+    /** Undoes {@link #fromEnd}. */
+    public ConsumerOptions fromStart() {
+        return with(copy -> copy.isFromEnd = false);
+    }
+
     /**
      * Makes the handler also receive the {@linkplain Delivery#erasure erasures} that select its streams, in order with the entries. In
      * {@linkplain #parallel parallel}, an erasure waits for the earlier entries of its streams, and their later entries wait for it. An
@@ -175,6 +180,11 @@ public final class ConsumerOptions {
      */
     public ConsumerOptions withErasures() {
         return with(copy -> copy.hasErasures = true);
+    }
+
+    /** Undoes {@link #withErasures}. */
+    public ConsumerOptions withoutErasures() {
+        return with(copy -> copy.hasErasures = false);
     }
 
     /**

@@ -729,6 +729,13 @@ final class ConsumerRules {
         }
     }
 
+    /** Makes the next position record a loss that the inbox has found, unless the log was replaced meanwhile. */
+    void noteLoss(Bookmark below) {
+        if (expected != null && expected.logId().equals(below.logId())) {
+            lostBelow = Math.max(lostBelow, below.offset());
+        }
+    }
+
     private void noteLoss(long below) {
         lostBelow = Math.max(lostBelow, below);
         unreportedLoss =
@@ -791,6 +798,10 @@ final class ConsumerRules {
 
     void request(long more) {
         calls.request(more);
+    }
+
+    long demand() {
+        return calls.demand();
     }
 
     /** Returns whether the handler could receive an entry at the time of the last {@link #advance}. */

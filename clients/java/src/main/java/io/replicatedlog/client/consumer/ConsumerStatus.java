@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param owner the instance that has stored the position, and may have died since; empty if it has released the name
  * @param position the consumer has handled all its entries below this offset; -1 without a valid position
  * @param oldestUnread the time of the consumer's first entry from the position on; empty if there is none
- * @param mayHaveLost true if the log was trimmed beyond the position, and may have had entries for the consumer there. Stays true
+ * @param mayHaveLost true if the log was trimmed beyond the position, and may have had entries for the consumer there, or an inbox has found a loss after a restore. Stays true
  *     until an operator {@linkplain Consumers#dismiss(String) dismisses} the loss
  */
 public record ConsumerStatus(

@@ -1,13 +1,12 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
 import java.util.Iterator;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Looks for erased entries among those that a catch-up is to handle again. A consumer never receives them, so a restored database
- * would lack their effects without a trace. One thread searches; any thread may read the report.
+ * would lack their effects without a trace. Not thread-safe.
  */
 final class ErasedWork {
 
@@ -16,24 +15,22 @@ final class ErasedWork {
 
     private final PositionLog log;
     private final String streams;
-    private final Consumer<String> warnings;
+    private final CheckpointRules.Reports reports;
     private final OffsetRanges unsearched = new OffsetRanges();
 
-    private volatile Optional<String> report = Optional.empty();
-
-    ErasedWork(PositionLog log, String streams, Consumer<String> warnings) {
+    ErasedWork(PositionLog log, String streams, CheckpointRules.Reports reports) {
         this.log = log;
         this.streams = streams;
-        this.warnings = warnings;
+        this.reports = reports;
     }
 
     void add(OffsetRanges redone) {
         unsearched.addAll(redone);
     }
 
-    /** Searches the next portion, until the first finding. Trimmed entries have a report of their own. */
+    /** Searches the next portion, until the first finding. The consumer itself notices trimmed entries. */
     void search() {
-        if (report.isPresent() || unsearched.first() == Long.MAX_VALUE) {
+        if (unsearched.first() == Long.MAX_VALUE) {
             return;
         }
         var bounds = log.last();
@@ -44,11 +41,11 @@ final class ErasedWork {
         for (int read = 0; entries.hasNext(); read++) {
             FeedEvent.Entry entry = entries.next();
             if (entry.erased() && unsearched.contains(entry.offset())) {
-                report = Optional.of("may lack the effects of erased entries, from offset " + entry.offset()
+                reports.warn("may lack the effects of erased entries, from offset " + entry.offset()
                         + " on: its database was restored, and they cannot be handled again."
-                        + " Repair from your own records what must outlast an erasure, then restart the service");
-                warnings.accept(report.get());
-                return;
+                        + " Repair from your own records what must outlast an erasure");
+                reports.lost(new Bookmark(entry.logId(), end));
+                break;
             }
             if (read == PORTION_ENTRIES) {
                 unsearched.remove(0, entry.offset());
@@ -56,9 +53,5 @@ final class ErasedWork {
             }
         }
         unsearched.remove(0, Long.MAX_VALUE);
-    }
-
-    Optional<String> report() {
-        return report;
     }
 }

@@ -46,6 +46,10 @@ final class HandlerCalls {
         demand = demand + more < 0 ? Long.MAX_VALUE : demand + more;
     }
 
+    long demand() {
+        return demand;
+    }
+
     boolean hasRoom() {
         return calls.size() < options.parallel() && !areStale && demand > 0;
     }

@@ -27,6 +27,11 @@ public interface LogConsumer extends AutoCloseable {
      */
     void request(long entries);
 
+    /** Returns how many {@linkplain #request requested} calls are left; {@link Long#MAX_VALUE} for no limit. Sends no request. */
+    default long demand() {
+        return Long.MAX_VALUE;
+    }
+
     /** Starts to {@linkplain #close close} the consumer, and returns at once. {@link #ended} completes afterwards. */
     void stop();
 

@@ -11,11 +11,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /** Runs {@link CheckpointRules} on a thread of its own, so that a slow database never holds up the consumer's lease. Thread-safe. */
-final class RunningCheckpoints {
+final class RunningCheckpoints implements CheckpointRules.Reports {
 
     private static final Logger LOG = Logger.getLogger(LogConsumer.class.getName());
 
@@ -26,6 +27,7 @@ final class RunningCheckpoints {
     private final long maxDelayMs;
     private final CheckpointRules rules;
     private final BooleanSupplier isActive;
+    private final Consumer<Bookmark> losses;
     private final ScheduledExecutorService thread;
 
     /** The run that is queued but has not begun, which all callers share; {@code null} for none. */
@@ -39,8 +41,10 @@ final class RunningCheckpoints {
             String self,
             Supplier<LogClient> client,
             BooleanSupplier isActive,
+            Consumer<Bookmark> losses,
             CheckpointStore store) {
         this.isActive = isActive;
+        this.losses = losses;
         this.name = assignment.name();
         this.maxDelayMs = Math.min(1_000, options.leaseMs() / 6);
         this.rules = new CheckpointRules(
@@ -50,7 +54,7 @@ final class RunningCheckpoints {
                 new RemotePositionLog(client, assignment),
                 store,
                 () -> System.nanoTime() / 1_000_000,
-                this::warn);
+                this);
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread created = new Thread(null, task, "replicated-log-checkpoints-" + name, 0, false);
             created.setDaemon(true);
@@ -128,18 +132,23 @@ final class RunningCheckpoints {
         }
     }
 
-    private void warn(String text) {
+    @Override
+    public void lost(Bookmark below) {
+        losses.accept(below);
+    }
+
+    @Override
+    public void warn(String text) {
         LOG.logp(java.util.logging.Level.WARNING, LOG.getName(), null, "Consumer " + name + " " + text);
     }
 
-    /** @param lostBelow the position's record of a trim that may have removed unhandled entries; 0 for none */
+    /** @param lostBelow the position's record of a loss; 0 for none */
     Optional<String> failure(long lostBelow) {
         return problem.map(why -> "waits: " + why)
                 .or(rules::conflict)
-                .or(rules::passed)
-                .or(rules.erasedWork()::report)
-                .or(() -> Optional.of("may lack the effects of trimmed entries below offset " + lostBelow
-                                + ". Read them from a backup, then run: replicated-log consumers dismiss " + name)
+                .or(() -> Optional.of("may lack the effects of entries below offset " + lostBelow
+                                + " that were trimmed, or erased or skipped around a restore. The service has logged the cause and its remedy."
+                                + " Afterwards run: replicated-log consumers dismiss " + name)
                         .filter(any -> lostBelow > 0))
                 .map(text -> "Consumer " + name + " " + text);
     }

@@ -135,7 +135,8 @@ final class RunningConsumer implements LogConsumer {
         this.hasErasures = options.hasErasures();
         this.isAnyThreadAllowed = isAnyThreadAllowed && !isParallel;
         this.checkpoints = options.checkpoints()
-                .map(store -> new RunningCheckpoints(assignment, options, self, () -> log, this::isActive, store));
+                .map(store -> new RunningCheckpoints(
+                        assignment, options, self, () -> log, this::isActive, this::noteLoss, store));
         this.handler = checkpoints.map(running -> running.guarding(handler)).orElse(handler);
         this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
     }
@@ -411,6 +412,15 @@ final class RunningConsumer implements LogConsumer {
             throw new IllegalArgumentException("Invalid request: expected 1 or more entries, not " + entries);
         }
         change(() -> rules.request(entries));
+    }
+
+    @Override
+    public long demand() {
+        return locked(rules::demand);
+    }
+
+    private void noteLoss(Bookmark below) {
+        change(() -> rules.noteLoss(below));
     }
 
     @Override

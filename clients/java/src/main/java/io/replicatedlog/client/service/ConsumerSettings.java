@@ -42,7 +42,7 @@ public final class ConsumerSettings {
                             option.getKey(), value -> option.getValue().apply(before, value))
                     .orElse(before);
         }
-        return settings.isOn("erasures", false) ? options.withErasures() : options;
+        return settings.isOn("erasures", given.hasErasures()) ? options.withErasures() : options.withoutErasures();
     }
 
     public static <E> Events<E> ignoring(ServiceSettings settings, Events<E> events) {
@@ -53,7 +53,7 @@ public final class ConsumerSettings {
 
     private static ConsumerOptions from(ConsumerOptions options, String place) {
         return switch (place) {
-            case "start" -> options;
+            case "start" -> options.fromStart();
             case "end" -> options.fromEnd();
             default -> throw new IllegalArgumentException("Expected start or end");
         };

@@ -87,6 +87,7 @@ public final class ServiceJobs {
     public static Map<String, String> countsOf(LogClient log) {
         Map<String, String> counts = new TreeMap<>();
         log.droppedDuplicates().forEach((name, count) -> counts.put("duplicates:" + name, count.toString()));
+        log.rejectedEvents().forEach((type, count) -> counts.put("rejected:" + type, count.toString()));
         return counts;
     }
 }

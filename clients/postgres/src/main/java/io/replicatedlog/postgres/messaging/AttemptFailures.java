@@ -64,8 +64,8 @@ final class AttemptFailures {
             // Without its cause, which would make this an outage again.
             return exceededTimeout(failure)
                     .<Exception>map(setting -> new IllegalStateException(
-                            "PostgreSQL ended the transaction, because the handler took longer than " + setting
-                                    + ". Raise that setting for the service's role, or shorten the handler"))
+                            "The database ended the transaction, because the handler took longer than " + setting
+                                    + ". Raise that setting, or shorten the handler"))
                     .orElse(failure);
         }
 
@@ -77,6 +77,11 @@ final class AttemptFailures {
             if (states.contains("25P03") || states.contains("25P04")) {
                 return Optional.of(
                         states.contains("25P03") ? "idle_in_transaction_session_timeout" : "transaction_timeout");
+            }
+            if (states.contains("08P01")
+                    && statementFailures(failure)
+                            .anyMatch(one -> String.valueOf(one.getMessage()).contains("idle transaction timeout"))) {
+                return Optional.of("PgBouncer's idle_transaction_timeout");
             }
             boolean isClosed = states.contains("08006") || states.contains("08003");
             return isClosed && states.stream().noneMatch(state -> state.startsWith("57P"))

@@ -23,7 +23,8 @@ import java.util.logging.Logger;
  * <p>Each event gets the fields {@code eventId}, {@code eventTime} and {@code traceparent}, unless it has them itself. In the transaction
  * of an {@link Inbox}, the id is derived from the incoming event, so a handler that runs again after a restore writes the same ids.
  *
- * <p>Each call throws an {@link IllegalStateException} if there is no transaction, or its statement fails. Thread-safe.
+ * <p>Each call throws an {@link IllegalStateException} if there is no transaction, or its statement fails. Each failed call is also logged,
+ * and counted in {@link io.replicatedlog.client.LogClient#rejectedEvents}. Thread-safe.
  */
 public class Outbox<E> {
 
@@ -89,6 +90,27 @@ public class Outbox<E> {
      * @throws IllegalArgumentException if the event contains an unpaired surrogate, or has a primitive {@code eventId} of 0
      */
     public void append(String stream, E event) {
+        reportingRejection("an event", stream, () -> write(stream, event));
+    }
+
+    /** A container swallows the exception of an observer or a callback, and the event would then vanish without a trace. */
+    private void reportingRejection(String what, String stream, Runnable call) {
+        try {
+            call.run();
+        } catch (RuntimeException e) {
+            events.countRejected();
+            Logger.getLogger(Outbox.class.getName())
+                    .warning("The outbox of " + events.type().getSimpleName() + " rejected " + what + " for the stream "
+                            + String.valueOf(stream).replaceAll("\\P{Graph}", "?") + ": "
+                            // A mapper's message may quote the event.
+                            + (e instanceof IllegalStateException
+                                    ? e.getMessage()
+                                    : e.getClass().getName()));
+            throw e;
+        }
+    }
+
+    private void write(String stream, E event) {
         Objects.requireNonNull(stream, "stream");
         OutgoingEvent outgoing = new OutgoingEvent(events, event);
         Optional<HandlerScope> scope = HandlerScope.current().filter(HandlerScope::isRecorded);
@@ -147,6 +169,10 @@ public class Outbox<E> {
 
     /** Erases what a stream contains so far, in the log and in the outbox, if and when the transaction commits. */
     public void erase(String stream, String reason) {
+        reportingRejection("an erasure", stream, () -> writeErasure(stream, reason));
+    }
+
+    private void writeErasure(String stream, String reason) {
         execute(
                 "SELECT " + RelayCheck.TABLE_KEY + ", ${table_erase}(?, ?)",
                 Objects.requireNonNull(stream, "stream"),

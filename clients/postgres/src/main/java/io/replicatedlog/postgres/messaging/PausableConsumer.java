@@ -17,6 +17,9 @@ public final class PausableConsumer implements LogConsumer {
 
     private boolean isStopped;
 
+    /** The calls that were requested while paused, or that the last instance left unused. Guarded by the monitor. */
+    private long pausedDemand;
+
     PausableConsumer(Supplier<LogConsumer> instances) {
         this.instances = instances;
     }
@@ -26,6 +29,10 @@ public final class PausableConsumer implements LogConsumer {
         if (running.isEmpty() && !isStopped && !ended.isDone()) {
             LogConsumer instance = instances.get();
             running = Optional.of(instance);
+            if (pausedDemand > 0) {
+                instance.request(pausedDemand);
+                pausedDemand = 0;
+            }
             instance.ended().whenComplete((any, failure) -> {
                 if (failure != null) {
                     ended.completeExceptionally(failure);
@@ -38,7 +45,14 @@ public final class PausableConsumer implements LogConsumer {
 
     /** Closes the running instance. */
     public void pause() {
-        detach().ifPresent(LogConsumer::close);
+        detach().ifPresent(instance -> {
+            instance.close();
+            keep(instance.demand());
+        });
+    }
+
+    private synchronized void keep(long demand) {
+        pausedDemand = pausedDemand + demand < 0 ? Long.MAX_VALUE : pausedDemand + demand;
     }
 
     private synchronized Optional<LogConsumer> detach() {
@@ -62,8 +76,16 @@ public final class PausableConsumer implements LogConsumer {
     }
 
     @Override
-    public void request(long entries) {
-        running.ifPresent(instance -> instance.request(entries));
+    public synchronized void request(long entries) {
+        if (entries < 1) {
+            throw new IllegalArgumentException("Invalid request: expected 1 or more entries, not " + entries);
+        }
+        running.ifPresentOrElse(instance -> instance.request(entries), () -> keep(entries));
+    }
+
+    @Override
+    public synchronized long demand() {
+        return running.map(LogConsumer::demand).orElse(pausedDemand);
     }
 
     @Override
