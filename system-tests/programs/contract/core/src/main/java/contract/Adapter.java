@@ -56,6 +56,11 @@ public interface Adapter {
         throw new UnsupportedOperationException();
     }
 
+    /** Stops the application's context, and starts it again with the same beans. */
+    default void stopAndStart() {
+        throw new UnsupportedOperationException();
+    }
+
     /** Writes in the current transaction. */
     @FunctionalInterface
     interface Storage {

@@ -20,6 +20,12 @@ record Handlers(Adapter adapter, String name) {
         String stream = "order-" + name;
         return switch (kind) {
             case "raw" -> adapter.inbox().consume(name, stream, QUICK, entry -> save(entry, orderIn(entry)));
+            case "demanding" -> {
+                LogConsumer consumer =
+                        adapter.inbox().consume(name, stream, QUICK.onDemand(), entry -> save(entry, orderIn(entry)));
+                consumer.request(100);
+                yield consumer;
+            }
             case "late" ->
                 adapter.inbox()
                         .consume(

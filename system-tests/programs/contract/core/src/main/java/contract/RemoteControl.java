@@ -75,6 +75,7 @@ public final class RemoteControl implements Runnable {
         String stream = "order-" + name;
         switch (command) {
             case "start" -> consumers.put(name, new Handlers(adapter, name).start(more.get(0)));
+            case "pause" -> adapter.stopAndStart();
             case "start-apart" -> adapter.consumeInNewTransaction(name, stream);
             case "stop" -> {
                 List<LogConsumer> all = consumers.keySet().stream()

@@ -9,6 +9,7 @@ import javax.sql.DataSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -132,6 +133,12 @@ public record SpringAdapter(
     public void consumeInNewTransaction(String name, String streams) {
         Methods methods = context.getBean(Methods.class);
         inbox.consume(name, streams, Event.Paid.class, event -> methods.bill(event.data()));
+    }
+
+    @Override
+    public void stopAndStart() {
+        ((Lifecycle) context).stop();
+        ((Lifecycle) context).start();
     }
 
     @Override

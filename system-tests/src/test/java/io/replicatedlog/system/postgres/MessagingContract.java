@@ -63,6 +63,7 @@ final class MessagingContract {
                         scenario("tenant", adapter.isSpring(), this::rejectsARowThatNoRelayReads),
                         scenario("history", true, this::letsASettingUndoAnOptionOfTheCode),
                         scenario("lost", true, this::reportsErasedWorkUntilItIsDismissed),
+                        scenario("demand", adapter.isSpring(), this::keepsItsDemandThroughAStopOfTheContext),
                         scenario("id", true, this::keepsOneIdUnderAnySpelling),
                         scenario("settings", true, this::appliesTheSettingsInEveryOverload),
                         scenario("invalid", true, this::rejectsEventsThatWouldBeDroppedOrChanged),
@@ -153,6 +154,17 @@ final class MessagingContract {
         service.run("pay", "chistory", "new");
 
         awaitEffects("chistory", "old", "new");
+    }
+
+    private void keepsItsDemandThroughAStopOfTheContext() {
+        service.run("start", name, "demanding");
+        pay("a");
+        awaitEffects(name, "a");
+
+        service.run("pause", name);
+        pay("b");
+
+        awaitEffects(name, "a", "b");
     }
 
     private void reportsErasedWorkUntilItIsDismissed() {
