@@ -1,5 +1,7 @@
 package io.replicatedlog.client;
 
+import static java.util.logging.Level.FINE;
+
 import io.replicatedlog.client.consumer.ConsumerInstances;
 import io.replicatedlog.client.internal.http.ClosableHttpClient;
 import io.replicatedlog.client.internal.http.HttpTransport;
@@ -26,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -209,6 +212,7 @@ public final class LogClientBuilder {
      */
     public LogClient build() {
         ClientJson.requireProvider();
+        createExecutorBean();
         ClientThreads own = new ClientThreads();
         HttpClient.Builder http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -237,6 +241,16 @@ public final class LogClientBuilder {
                     own.close();
                 },
                 mappers);
+    }
+
+    /**
+     * A container's proxy creates its bean at the first call, and that bean may capture the caller's context. So the first call must
+     * come from this thread, and not from one of the client's. Every proxy forwards {@code toString}, which starts no task.
+     */
+    private void createExecutorBean() {
+        if (executor != null) {
+            Logger.getLogger(LogClientBuilder.class.getName()).log(FINE, "Callbacks run on {0}", executor.toString());
+        }
     }
 
     /**

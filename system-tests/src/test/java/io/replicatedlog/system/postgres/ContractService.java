@@ -73,6 +73,12 @@ final class ContractService implements AutoCloseable {
         awaitReady();
     }
 
+    /** The variable is empty at later restarts. */
+    void restartOnceWith(String variable, String value) throws IOException {
+        restartWith(variable, value);
+        program.with(variable, "");
+    }
+
     /** Returns the response of {@code RemoteControl}. */
     String ask(String... words) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {

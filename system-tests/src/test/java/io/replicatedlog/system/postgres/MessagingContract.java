@@ -74,6 +74,7 @@ final class MessagingContract {
                         scenario("required", isJackson, this::letsTheMapperRejectAMissingAmount),
                         scenario("rename", true, this::dropsEventsThatAreRewrittenUnderANewType),
                         scenario("erasure", true, this::holdsWhatARestoredLogHolds),
+                        scenario("early", adapter == ContractAdapter.LIBERTY, this::hasTheContextWhileAnEjbStarts),
                         scenario(
                                 "pooler",
                                 adapter == ContractAdapter.JDBC_SNAKE_CASE,
@@ -392,6 +393,20 @@ final class MessagingContract {
     private void awaitCopies(String... expected) {
         awaitEffects(name, expected);
         awaitEffects(name + "-plain", expected);
+    }
+
+    /** The EJB's start ends only after the handler has had the waiting event. */
+    private void hasTheContextWhileAnEjbStarts() throws IOException {
+        for (String client : List.of("injected", "own")) {
+            String consumer = name + "-" + client;
+            log.append("order-" + consumer, "waiting", 2, 30_000);
+
+            service.restartOnceWith("EARLY_CLIENT", client);
+            log.append("order-" + consumer, "later", 2, 30_000);
+
+            assertThat(log.messages("failed:" + consumer)).isEmpty();
+            awaitEffects(consumer, "waiting", "later");
+        }
     }
 
     private void namesTheRemedyBehindAPooler() throws IOException {

@@ -8,6 +8,7 @@ import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs the callbacks of a client on threads of the platform, in the context of the application: {@code java:comp},
@@ -23,15 +24,23 @@ import java.util.concurrent.Executors;
 @ApplicationScoped
 public class ApplicationExecutor implements Executor {
 
+    /** Each web module of an application can announce its start. */
+    private final AtomicBoolean isInitialized = new AtomicBoolean();
+
     /** Stays {@code null} without Jakarta Concurrency, whose classes are then missing. */
     @Resource(type = ManagedExecutorService.class)
     private Object threads;
 
-    private Executor inContext;
+    private volatile Executor inContext;
 
-    /** Creates this bean at the start of the application, so that the captured context contains no user. */
+    /**
+     * Captures the context before any request, so that it contains no user. Code that runs earlier, such as a startup EJB, has
+     * created this bean in its own context, which serves until now.
+     */
     void start(@Observes @Initialized(ApplicationScoped.class) Object application) {
-        // The container creates the bean to call this method.
+        if (threads != null && !isInitialized.getAndSet(true)) {
+            captureContext();
+        }
     }
 
     @PostConstruct
@@ -45,10 +54,14 @@ public class ApplicationExecutor implements Executor {
                 return thread;
             });
         } else {
-            Executor context =
-                    ((ManagedExecutorService) threads).getContextService().currentContextExecutor();
-            inContext = task -> ((Executor) threads).execute(() -> context.execute(task));
+            captureContext();
         }
+    }
+
+    private void captureContext() {
+        Executor context =
+                ((ManagedExecutorService) threads).getContextService().currentContextExecutor();
+        inContext = task -> ((Executor) threads).execute(() -> context.execute(task));
     }
 
     @Override
