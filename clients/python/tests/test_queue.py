@@ -222,3 +222,72 @@ def test_a_consumer_stores_its_position_although_its_client_is_closed(log, log_n
     closing.consume("c", "a", lambda entry: closing.close())
     [last] = log.read_newest("consumer:c", 1)
     assert last.data["next"] > 0 and "owner" not in last.data
+
+
+def last_position(log):
+    return next(log.read_newest("consumer:c")).data
+
+
+def hold_next_append(proxy):
+    proxy.has_request.clear()
+    proxy.is_open.clear()
+    assert proxy.has_request.wait(20)
+
+
+@pytest.mark.parametrize("renewals", [0, 2])
+def test_a_consumer_that_is_cancelled_during_a_renewal_keeps_its_lease_and_then_releases_it(log, proxy, caplog, renewals):
+    log.append("a", 1)
+
+    async def main():
+        async def await_serial(serial):
+            async for position in direct.follow("consumer:c"):
+                if position.data["serial"] >= serial:
+                    return
+
+        async def handle(entry):
+            await asyncio.to_thread(hold_next_append, proxy)
+            held = last_position(log)["serial"] + 1
+            task.cancel()
+            try:
+                await asyncio.Event().wait()
+            finally:
+                proxy.is_open.set()
+                await asyncio.wait_for(await_serial(held + renewals), 10)
+
+        async with AsyncLog(proxy.url) as client, AsyncLog.from_env() as direct:
+            task = asyncio.create_task(client.consume("c", "a", handle, lease=1))
+            with pytest.raises(asyncio.CancelledError):
+                await task
+
+    asyncio.run(main())
+
+    assert last_position(log) == {"streams": "a", "next": 0, "generation": 0}
+    assert "failed" not in caplog.text
+
+
+def press_ctrl_c(proxy):
+    assert proxy.has_request.wait(20)
+    signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
+    proxy.is_open.set()
+
+
+def test_ctrl_c_during_a_take_over_releases_the_lease(log, proxy):
+    proxy.is_open.clear()
+    with Log(proxy.url) as client, ThreadPoolExecutor() as threads, pytest.raises(KeyboardInterrupt):
+        threads.submit(press_ctrl_c, proxy)
+        client.consume("c", "a", print)
+
+    assert last_position(log) == {"streams": "a", "next": 0, "generation": 0}
+
+
+def test_ctrl_c_during_a_renewal_that_outlasts_the_handler_releases_the_lease(log, proxy):
+    log.append("a", 1)
+
+    def handle(entry):
+        hold_next_append(proxy)
+        threading.Timer(0.2, press_ctrl_c, [proxy]).start()
+
+    with Log(proxy.url) as client, pytest.raises(KeyboardInterrupt):
+        client.consume("c", "a", handle, lease=1)
+
+    assert "owner" not in last_position(log)

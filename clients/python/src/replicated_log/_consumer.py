@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from types import AsyncGeneratorType, GeneratorType
 from typing import Any, Literal
 
-from ._appends import append_alone
+from ._appends import Pending, append_alone
 from ._calls import PAGE_ENTRIES, POLL_MS, Calls, Page, path_of
 from ._nodes import LOGGER, HopelessError, Warnings
 from ._position import HOLD, MAX_LEASE_MS, is_retrying, parse, pruned, records_done
@@ -80,6 +80,16 @@ class Options:
             raise ValueError("position_period must be from 1 to 30 s")
 
 
+@dataclass(frozen=True, slots=True)
+class _Update:
+    """The append of a position, with the start and the grace of its lease."""
+
+    append: Pending
+    position: dict[str, Any]
+    sent: float
+    grace: float
+
+
 class Consumer:
     """Not thread-safe. While the handler runs, only `_renew` uses this object."""
 
@@ -119,6 +129,7 @@ class Consumer:
         self._errors: dict[str, str] = {}  # by the offset of the failing entry
         self._page_entries = PAGE_ENTRIES
         self._interruption: LogError | None = None  # of a renewal beside the handler
+        self._cancelled: _Update | None = None  # it may be stored, and would then make the next one a conflict
         self._unstored = (0, range(0))  # the generation and the offsets that this instance has handled, but could not store
         self._call: tuple[int, float] | None = None  # the offset that the handler has, and since when
 
@@ -130,8 +141,9 @@ class Consumer:
         except GeneratorExit:
             raise
         except BaseException as end:  # also Ctrl-C, and the cancellation of a task
-            if self._stored.get("owner") == self._self:
-                with suppress(LogError):
+            with suppress(LogError):
+                yield from self._finish_cancelled()
+                if self._stored.get("owner") == self._self:
                     yield from self._release()
             if not isinstance(end, Stopped):
                 raise
@@ -235,6 +247,7 @@ class Consumer:
 
     def _store(self, changes: dict[str, Any] = {}, record: str = "", seconds: float = REQUEST_SECONDS) -> Steps[None]:
         """Stores the position with these changes, behind the record of a failed entry. A failure changes nothing."""
+        yield from self._finish_cancelled()
         self._serial += 1
         grace = 0 if record else self._next_grace()
         lease_ms = min(MAX_LEASE_MS, round((self._lease + grace) * 1000))
@@ -246,9 +259,23 @@ class Consumer:
         sent = time.monotonic()
         key = secrets.token_urlsafe(KEY_BYTES)
         append = self._calls.pending(values, seconds, key=key, expect={self._own: self._expected}, log_id=self._witness.log_id)
-        stored = yield from append_alone(self._calls.nodes, append, self._witness.last_entry, is_last="owner" not in position)
-        self._expected, self._sent, self._grace = stored.offset + stored.count, sent, grace
-        self._stored, self._position, self._has_progress, self._work_ms = position, dict(position), False, 0
+        yield from self._send(_Update(append, position, sent, grace), is_last="owner" not in position)
+
+    def _send(self, update: _Update, is_last: bool) -> Steps[None]:
+        try:
+            stored = yield from append_alone(self._calls.nodes, update.append, self._witness.last_entry, is_last)
+        except BaseException as error:
+            self._cancelled = None if isinstance(error, Exception) else update
+            raise
+        self._expected, self._sent, self._grace = stored.offset + stored.count, update.sent, update.grace
+        self._stored, self._position, self._has_progress, self._work_ms = update.position, dict(update.position), False, 0
+
+    def _finish_cancelled(self) -> Steps[None]:
+        """Repeats an append that a cancellation or Ctrl-C has cut short. Its key makes the log store it only once."""
+        update, self._cancelled = self._cancelled, None
+        if update is not None:
+            update.append.deadline = time.monotonic() + RELEASE_SECONDS
+            yield from self._send(update, is_last=True)
 
     def _next_grace(self) -> float:
         """Little work delays the next position. A standby sees unread entries meanwhile, so the lease grows by that delay."""

@@ -29,8 +29,12 @@ class LeaseThread:
             return call.function(call.argument)
         finally:
             self._meanwhile = None
-            with self._renewing:  # the consumer is not thread-safe, so it waits for a renewal in flight
-                pass
+            try:
+                with self._renewing:  # the consumer is not thread-safe, so it waits for a renewal in flight
+                    pass
+            except BaseException:  # after Ctrl-C, the release must follow that renewal too
+                self.close()
+                raise
 
     def _renew(self, seconds: float) -> None:
         while not self._closed.wait(seconds):
