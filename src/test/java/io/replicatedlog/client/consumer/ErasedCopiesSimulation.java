@@ -72,8 +72,12 @@ final class ErasedCopiesSimulation {
         consume();
         live().findAny().ifPresent(entry -> log.erase(entry.offset()));
         consume();
-        Set<String> logged = live().map(Entry::message).collect(Collectors.toSet());
+        Set<String> logged = live().map(ErasedCopiesSimulation::eventOf).collect(Collectors.toSet());
         check(COPIES, copies.keySet().equals(logged), () -> copies.keySet() + " for " + logged);
+    }
+
+    private static String eventOf(Entry entry) {
+        return entry.message().replace(SimulatedDatabase.RENAMED, "");
     }
 
     private Stream<Entry> live() {
@@ -109,7 +113,7 @@ final class ErasedCopiesSimulation {
         }
     }
 
-    /** A backup contains whole appends. */
+    /** A backup contains whole appends. A lost event may return under a new name of its type, which only an inbox recognises. */
     private void restore() {
         int end = Math.max(0, log.end() - random.nextInt(30));
         while (end > 0 && log.entries.get(end - 1).stream().startsWith("order-")) {
@@ -121,6 +125,9 @@ final class ErasedCopiesSimulation {
         for (Row row : outbox) {
             row.offset = row.offset < end ? row.offset : Long.MAX_VALUE;
             row.isErased = false;
+            if (hasInbox && row.offset >= end && !row.message.isEmpty() && random.nextBoolean()) {
+                row.message += SimulatedDatabase.RENAMED;
+            }
         }
     }
 
@@ -131,7 +138,7 @@ final class ErasedCopiesSimulation {
                 Optional.of(store).filter(any -> hasInbox));
         for (; position < log.end(); position++) {
             Entry entry = log.entries.get(position);
-            Runnable handler = () -> copies.put(entry.message(), entry);
+            Runnable handler = () -> copies.put(eventOf(entry), entry);
             if (Erasure.STREAM.equals(entry.stream()) && !isJava) {
                 Erasure erasure = Erasure.parse(position, entry.message()).orElseThrow();
                 copies.values()

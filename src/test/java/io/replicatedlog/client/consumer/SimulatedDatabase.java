@@ -20,6 +20,9 @@ final class SimulatedDatabase {
 
     static final String FORGET = "FORGET FROM ";
 
+    /** Appended to a message for each new name of its type. The shorter messages stand for its former ids. */
+    static final String RENAMED = "'";
+
     private static final String ANY_STREAM = "*";
 
     record Row(String stream, EntryMark mark, boolean isRetry) {}
@@ -82,6 +85,14 @@ final class SimulatedDatabase {
         commits.add(new Commit(now().claim(), now().serial(), checkpoint(), rows));
     }
 
+    /** Returns the key of the event's row, with the precedence of {@code EventIdentity.keysOf}. */
+    private Optional<String> recordedAs(String message) {
+        Optional<String> former = message.endsWith(RENAMED)
+                ? recordedAs(message.substring(0, message.length() - RENAMED.length()))
+                : Optional.empty();
+        return former.or(() -> Optional.of(message).filter(rows()::containsKey));
+    }
+
     CheckpointStore connect(Calls calls) {
         return new CheckpointStore() {
             @Override
@@ -117,8 +128,8 @@ final class SimulatedDatabase {
             @Override
             public List<EntryMark> firstDeliveries(List<FeedEvent.Entry> entries) {
                 return entries.stream()
-                        .map(entry -> Optional.ofNullable(rows().get(entry.message()))
-                                .map(Row::mark)
+                        .map(entry -> recordedAs(entry.message())
+                                .map(key -> rows().get(key).mark())
                                 .orElse(links.getOrDefault(EntryMark.of(entry), EntryMark.of(entry))))
                         .toList();
             }
@@ -152,7 +163,9 @@ final class SimulatedDatabase {
 
         /** Runs the handler unless the event is a duplicate. An exception rolls the transaction back. */
         void handleOnce(Delivery entry, boolean isParallel, Runnable handler) {
-            if (!rows().containsKey(entry.message())) {
+            String key = recordedAs(entry.message()).orElse(entry.message());
+            EntryMark mark = new EntryMark(entry.offset(), entry.timestamp());
+            if (!rows().containsKey(key)) {
                 isLost |= !proves(Stream.of(entry.stream(), ANY_STREAM)
                         .map(lastByStream::get)
                         .filter(Objects::nonNull)
@@ -162,19 +175,13 @@ final class SimulatedDatabase {
                 }
                 handler.run();
                 Map<String, Row> rows = new HashMap<>(rows());
-                rows.put(
-                        entry.message(),
-                        new Row(
-                                entry.stream(),
-                                new EntryMark(entry.offset(), entry.timestamp()),
-                                entry.generation() < 0));
+                rows.put(key, new Row(entry.stream(), mark, entry.generation() < 0));
                 commit(rows);
-                lastByStream.put(isParallel ? entry.stream() : ANY_STREAM, entry.message());
+                lastByStream.put(isParallel ? entry.stream() : ANY_STREAM, key);
+            } else if (!rows().get(key).mark().equals(mark)) {
+                links.putIfAbsent(mark, rows().get(key).mark());
             }
-            sinceCheckpoint.add(entry.message());
-            links.put(
-                    new EntryMark(entry.offset(), entry.timestamp()),
-                    rows().get(entry.message()).mark());
+            sinceCheckpoint.add(key);
         }
 
         @Override

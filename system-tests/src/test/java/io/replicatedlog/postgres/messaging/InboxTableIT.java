@@ -4,6 +4,7 @@ import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.client.FeedEvent.Entry;
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
@@ -14,6 +15,8 @@ import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.WithPostgres;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -35,6 +38,7 @@ class InboxTableIT extends WithPostgres {
 
     private static final Expected OF_SHIPPING = new Expected(200, 7, 3, Set.of());
 
+    private Transactions transactions;
     private InboxTable billing;
     private InboxTable shipping;
 
@@ -42,6 +46,7 @@ class InboxTableIT extends WithPostgres {
     void createTables() {
         db.sql(SCHEMA.script() + "INSERT INTO inbox_state (consumer, lock_key, claim, serial, checkpoint)"
                 + " VALUES ('billing', 100, 7, 3, '%1$s'), ('shipping', 200, 7, 3, '%1$s')".formatted(STORED));
+        transactions = new JdbcTransactions(pool);
         billing = tableOf("billing");
         shipping = tableOf("shipping");
     }
@@ -135,6 +140,42 @@ class InboxTableIT extends WithPostgres {
     }
 
     @Test
+    void shouldFindTheFirstDeliveryOfARenamedEventBeforeItArrives() throws Exception {
+        EntryMark first = recordEvent("noted", 1);
+        Entry renamed = entry(7, "{'eventId':'confirmed','formerEventIds':['unknown','noted']}");
+        Entry other = entry(8, "{'eventId':'paid','formerEventIds':['unknown']}");
+
+        assertThat(firstDeliveries(billing, renamed, other, entry(9, "{'eventId':'noted'}")))
+                .containsExactly(first, EntryMark.of(other), first);
+        assertThat(firstDeliveries(shipping, renamed)).containsExactly(EntryMark.of(renamed));
+    }
+
+    @Test
+    void shouldFindTheFirstDeliveryFromBeforeAnIdFieldOnlyByAnIdOfTheOutbox() throws Exception {
+        String ofOutbox = EventKeys.fresh(1_000).toString();
+        EntryMark first = recordEvent(ofOutbox, 1);
+        recordEvent("17", 2);
+        Entry resent = entry(7, "{'number':1,'eventId':'" + ofOutbox + "'}");
+        Entry other = entry(8, "{'number':2,'eventId':'17'}");
+
+        assertThat(firstDeliveries(tableOf("billing", new EventIdentity(List.of("number"))), resent, other))
+                .containsExactly(first, EntryMark.of(other));
+    }
+
+    @Test
+    void shouldFollowTheLinkOfADuplicateWhoseEventHasNoRow() throws Exception {
+        Entry duplicate = entry(7, "{'eventId':'noted'}");
+        try (Connection connection = pool.getConnection()) {
+            billing.link(connection, EntryMark.of(duplicate), HANDLED.entry());
+        }
+
+        assertThat(firstDeliveries(billing, duplicate, entry(7, ""))).containsExactly(HANDLED.entry(), HANDLED.entry());
+
+        EntryMark handledAgain = recordEvent("noted", 7);
+        assertThat(firstDeliveries(billing, duplicate)).containsExactly(handledAgain);
+    }
+
+    @Test
     void shouldRefuseTheFormatOfALaterRelease() {
         db.sql("UPDATE inbox_state SET format = 2");
 
@@ -185,9 +226,28 @@ class InboxTableIT extends WithPostgres {
         }
     }
 
+    private EntryMark recordEvent(String id, long offset) throws SQLException {
+        EntryMark mark = EntryMark.of(entry(offset, ""));
+        record(billing, new Row(EventKeys.ofId("order-1", id), mark, false), OF_BILLING);
+        return mark;
+    }
+
+    private List<EntryMark> firstDeliveries(InboxTable table, Entry... entries) throws Exception {
+        List<EntryMark> found = new ArrayList<>();
+        transactions.run(() -> found.addAll(table.firstDeliveries(List.of(entries))));
+        return found;
+    }
+
     private InboxTable tableOf(String consumer) {
-        return new InboxTable(
-                new JdbcTransactions(pool), SCHEMA, consumer, EventIdentity.DEFAULT, new ConsumerOptions(), false);
+        return tableOf(consumer, EventIdentity.DEFAULT);
+    }
+
+    private InboxTable tableOf(String consumer, EventIdentity identity) {
+        return new InboxTable(transactions, SCHEMA, consumer, identity, new ConsumerOptions().withErasures(), false);
+    }
+
+    private static Entry entry(long offset, String json) {
+        return new Entry("log", offset, 0, 1_000 + offset, "order-1", json.replace('\'', '"'));
     }
 
     private static Row row(long offset, boolean isWithoutId) {

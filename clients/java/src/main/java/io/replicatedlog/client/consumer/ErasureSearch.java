@@ -98,7 +98,7 @@ record ErasureSearch(PositionLog log, Assignment assignment, Optional<Checkpoint
 
     /**
      * Returns the older copies whose events are among the later entries. An expiry leaves most of a prefix, so that search ends at a portion
-     * without any: the resent events of a restore follow each other closely.
+     * without any. It misses an event that is resent later, which the manual states as a limit.
      */
     private Set<EntryMark> stillLogged(ErasedEntries older, Iterator<FeedEvent.Entry> later) {
         Set<EntryMark> kept = new HashSet<>();

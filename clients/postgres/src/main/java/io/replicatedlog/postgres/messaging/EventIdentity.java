@@ -6,6 +6,7 @@ import jakarta.json.JsonStructure;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Decides which entries are the same event: those of one stream with the same id. An entry without an id is an event of its own.
@@ -33,6 +34,19 @@ record EventIdentity(List<String> idFields) {
                 .map(id -> EventKeys.ofId(stream, id));
     }
 
+    /** Returns the keys under which an earlier entry may have recorded this event, in the order in which the inbox tries them. */
+    List<UUID> keysOf(String stream, String message) {
+        Optional<UUID> beforeIdField = equals(DEFAULT)
+                ? Optional.empty()
+                : EventFields.valueIn(message, EventFields.ID)
+                        .filter(EventKeys::isOfOutbox)
+                        .map(id -> EventKeys.ofId(stream, id));
+        return Stream.of(
+                        formerKeysOf(stream, message).stream(), beforeIdField.stream(), keyOf(stream, message).stream())
+                .flatMap(keys -> keys)
+                .toList();
+    }
+
     /** Returns whether an id field has an object or an array, as a mapper writes for a wrapper type. */
     boolean hasUnusableId(String message) {
         return idFields.stream()
@@ -43,9 +57,9 @@ record EventIdentity(List<String> idFields) {
     }
 
     /** Returns the keys that the event had if its producer wrote it before renaming its type. */
-    List<UUID> formerKeysOf(Delivery entry) {
-        return EventFields.formerIdsIn(entry.message()).stream()
-                .map(id -> EventKeys.ofId(entry.stream(), id))
+    List<UUID> formerKeysOf(String stream, String message) {
+        return EventFields.formerIdsIn(message).stream()
+                .map(id -> EventKeys.ofId(stream, id))
                 .toList();
     }
 }

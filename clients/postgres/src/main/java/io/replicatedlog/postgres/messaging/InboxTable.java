@@ -267,22 +267,32 @@ final class InboxTable implements CheckpointStore {
         }
     }
 
+    /** The event's own row counts first, because a duplicate has a {@link #link} only once it has arrived. */
     @Override
     public List<EntryMark> firstDeliveries(List<FeedEvent.Entry> entries) {
-        String[] keys = entries.stream()
-                .map(entry -> identity.keyOf(entry.stream(), entry.message())
-                        .orElseGet(() -> EventKeys.ofDuplicate(EntryMark.of(entry)))
-                        .toString())
-                .toArray(String[]::new);
+        List<List<UUID>> keys = entries.stream()
+                .map(entry -> Stream.concat(
+                                identity.keysOf(entry.stream(), entry.message()).stream(),
+                                Stream.of(EventKeys.ofDuplicate(EntryMark.of(entry))))
+                        .toList())
+                .toList();
+        Map<UUID, EntryMark> handled = marksOf(keys.stream().flatMap(List::stream));
+        return IntStream.range(0, entries.size())
+                .mapToObj(i -> keys.get(i).stream()
+                        .filter(handled::containsKey)
+                        .findFirst()
+                        .map(handled::get)
+                        .orElseGet(() -> EntryMark.of(entries.get(i))))
+                .toList();
+    }
+
+    private Map<UUID, EntryMark> marksOf(Stream<UUID> keys) {
+        String[] texts = keys.map(UUID::toString).toArray(String[]::new);
         try {
-            Map<String, EntryMark> handled =
-                    transactions
-                            .join(connection -> rows(connection, "event_key = ANY (?::text[]::uuid[])", keys))
-                            .stream()
-                            .collect(Collectors.toMap(row -> row.key().toString(), Row::entry));
-            return IntStream.range(0, keys.length)
-                    .mapToObj(i -> handled.getOrDefault(keys[i], EntryMark.of(entries.get(i))))
-                    .toList();
+            return transactions
+                    .join(connection -> rows(connection, "event_key = ANY (?::text[]::uuid[])", texts))
+                    .stream()
+                    .collect(Collectors.toMap(Row::key, Row::entry));
         } catch (SQLException e) {
             throw unavailable(e);
         }

@@ -97,8 +97,9 @@ final class InboxTransaction {
         return earlier;
     }
 
+    /** An erasure must find the same rows, through {@link EventIdentity#keysOf}. */
     private Optional<Row> underAnotherKey(Connection connection, Delivery entry, Row row) throws SQLException {
-        for (UUID key : identity.formerKeysOf(entry)) {
+        for (UUID key : identity.formerKeysOf(entry.stream(), entry.message())) {
             Optional<Row> renamed = table.find(connection, key);
             if (renamed.isPresent()) {
                 return renamed;
