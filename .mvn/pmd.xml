@@ -30,8 +30,7 @@
 
   <!-- The files of release 0.2.0 are exempt, by package and name, in any module. Add no name. -->
   <exclude-pattern>(?x) .*/(
-    io/replicatedlog/( ArchitectureTest | ConfiguredNamesTest | DocumentsTest | ReplicatedLogNode | ReplicatedLogNodeTest |
-      ReplicationBean | Seeds ) |
+    io/replicatedlog/( ArchitectureTest | ConfiguredNamesTest | DocumentsTest | ReplicatedLogNode | ReplicatedLogNodeTest | Seeds ) |
     io/replicatedlog/api/( ConsoleHeaders | FromNodes | NodeAuthentication | OpenApiTest | Operations | PlatformProblem | ProblemMapper |
       ProblemMapperTest | ReplicatedLogApplication | UnreadParameters ) |
     io/replicatedlog/api/admin/( ClusterDocuments | ClusterResource | ClusterState | MemberNodes | PrimaryClient | Promotion |
@@ -40,99 +39,102 @@
       AppendResource | Appends | EchoResource | JsonBodyTest | PlainMessages | PlainMessagesTest | SecondaryAppends ) |
     io/replicatedlog/api/forward/( AppendForwarder | AppendForwarderTest | ForwardBatcher | ForwardBatcherTest ) |
     io/replicatedlog/api/peer/( ReplicateRequest | ReplicateRequestTest | ReplicateResource | ReplicationBlock ) |
-    io/replicatedlog/api/read/( BackupResource | BackupStream | EntriesResource | EntryJson | EventStream | EventStreamTest |
-      EventStreams | MessagesResource | ReadParameters | StreamsResource ) |
+    io/replicatedlog/api/read/( BackupResource | EntriesResource | EventStream | EventStreamTest | EventStreams | MessagesResource |
+      ReadParameters | StreamsResource ) |
     io/replicatedlog/backup/( BackupCommand | BackupFile | BackupReader | BackupSource | BackupTest | DamagedBackupException | FileTail |
       LaterPart | Part | ProgressLines | ProgressLinesTest | Restore | RetentionWarning | RetentionWarningTest | Save | SaveTest ) |
     io/replicatedlog/checker/( Checker | CheckerTest | History ) |
-    io/replicatedlog/client/( AppendOptions | AppendOptionsTest | AppendPermits | Appended | Appender | AppenderEndTest |
-      AppenderFixture | AppenderLimitsTest | AppenderStreamsTest | AppenderTest | AppendsThroughFaultsTest | Call | CallTest |
-      CallbacksTest | Delivered | DeliveredEntries | DeliveredEntriesTest | DeliveredStreamEntries | DeliveredStreamEntriesTest |
-      EventParserTest | Follower | Following | FollowingTest | HandlerSubscriber | HttpNode | JsonProviderTest | Level | LogClient |
-      LogClientAppendTest | LogClientBuilder | LogClientReadTest | LogClientTest | LogEvent | LogException | LogReader |
-      LogReplacedException | LogStream | LogStreamTest | LogWriter | MessageBatch | MessageJsonTest | OutcomeUnknownException | Page |
-      Position | PositionTest | ReactiveStreamsTest | RefusedException | ReplyJson | RouteTest | ScriptedNodes | UnavailableException |
-      VirtualTime | WriteConcern ) |
+    io/replicatedlog/client/( AppendOptions | AppendOptionsTest | AppendPermits | Appended | Appender | AppenderEndTest | AppenderFixture |
+      AppenderLimitsTest | AppenderStreamsTest | AppenderTest | AppendsThroughFaultsTest | Call | CallTest | CallbacksTest | Delivered |
+      DeliveredEntries | DeliveredEntriesTest | DeliveredStreamEntries | DeliveredStreamEntriesTest | EventParserTest | Follower |
+      Following | FollowingTest | HandlerSubscriber | HttpNode | JsonProviderTest | Level | LogClient | LogClientAppendTest |
+      LogClientBuilder | LogClientReadTest | LogClientTest | LogEvent | LogException | LogReader | LogReplacedException | LogStream |
+      LogStreamTest | LogWriter | MessageBatch | MessageJsonTest | OutcomeUnknownException | Page | Position | PositionTest |
+      ReactiveStreamsTest | RefusedException | ReplyJson | RouteTest | ScriptedNodes | UnavailableException | VirtualTime | WriteConcern ) |
     io/replicatedlog/client/cdi/( ApplicationExecutor | LogClientProducer | LogReadiness ) |
     io/replicatedlog/client/internal/events/( EventConnection | EventParser ) |
     io/replicatedlog/client/internal/http/( HttpTransport | NodeRequest | Nodes | ProblemDocument | Reply | Route | TokenGracePeriod |
       Transport ) |
     io/replicatedlog/client/internal/json/( MessageJson ) |
     io/replicatedlog/client/internal/threads/( Callbacks | ClientThreads | Serial | Stage | SystemTime | Time ) |
-    io/replicatedlog/election/( Election | ElectionMeters | ElectionTest | FakeMember | ForwardingLog | Leadership | LeadershipHistory |
+    io/replicatedlog/configuration/( JvmOptionsTest | MisspelledSettings | MisspelledSettingsTest | NodeConfigProducer ) |
+    io/replicatedlog/election/( Election | ElectionTest | FakeMember | ForwardingLog | Leadership | LeadershipHistory |
       LeadershipHistoryTest | LeadershipTransfer | LeadershipTransferTest | LinearizableReads | LinearizableReadsTest | MemberChanges |
       Membership | MembershipTest | NotTakenOverException | PreVote | PreVoteTest | RecoveryReport | SampleCandidate | SampleMembers |
-      SampleNode | TakeOver | TakeOverHistoriesTest | TakeOverTest | VoteSummary | VoteSummaryTest | VoteTally |
-      VoteTallyCombinationsTest | VoteTallyRecoveryTest | VoteTallyTest | Voters ) |
+      SampleNode | TakeOver | TakeOverHistoriesTest | TakeOverTest | VoteSummary | VoteSummaryTest | VoteTally | VoteTallyCombinationsTest |
+      VoteTallyRecoveryTest | VoteTallyTest | Voters ) |
     io/replicatedlog/health/( NodeLiveness | NodeReadiness ) |
-    io/replicatedlog/heartbeat/( Health | Heartbeat | HeartbeatClient | HeartbeatClients | Heartbeats | HeartbeatsTest | MemberHealth |
-      MemberHealthTest | NodeIds | NodeIdsTest | Quorum | QuorumTest | QuorumWatch | QuorumWatchTest ) |
-    io/replicatedlog/http/( BadRequestProblem | BodyReader | BodyReaderTest | ClosedConnections | ClosedConnectionsTest |
-      ContentEncoding | JsonBody | Problem | ProblemType | ProblemTypeTest | Query | RequestBodies | RequestBodiesTest | Requests |
-      ShortBody | Shutdown | ShutdownTest | SmallHeapTest | WaitingClients ) |
+    io/replicatedlog/heartbeat/( Health | Heartbeat | Heartbeats | HeartbeatsTest | MemberHealth | MemberHealthTest | NodeIds |
+      NodeIdsTest | Quorum | QuorumTest | QuorumWatch | QuorumWatchTest ) |
+    io/replicatedlog/http/( BadRequestProblem | BodyReader | BodyReaderTest | ClosedConnections | ClosedConnectionsTest | ContentEncoding |
+      JsonBody | Problem | ProblemType | ProblemTypeTest | Query | RequestBodies | RequestBodiesTest | Requests | ShortBody | Shutdown |
+      ShutdownTest | SmallHeapTest | WaitingClients ) |
     io/replicatedlog/idempotency/( IdempotencyWindow | IdempotencyWindowTest | KeyReader | KeyReaderTest ) |
-    io/replicatedlog/identity/( CheckedText | Epoch | Holdings | HoldingsTest | Identity | IdentityFile | IdentityFileTest |
-      IdentityStore | IdentityTest | LogPosition | Member | Members | MembersTest | Vote ) |
+    io/replicatedlog/identity/( CheckedText | Epoch | Holdings | HoldingsTest | Identity | IdentityFile | IdentityFileTest | IdentityStore |
+      IdentityTest | LogPosition | Member | Members | MembersTest | Vote ) |
     io/replicatedlog/kube/( KustomizationTest ) |
     io/replicatedlog/lifecycle/( NodeStartup ) |
     io/replicatedlog/log/( CorruptRecordException | Entry | InMemoryLog | InMemoryLogLinearizabilityTest | InMemoryLogTest | Log |
       LogConcurrencyContract | LogContract | LogFullException | LogLinearizabilityContract | LogModelContract | LogStartContract |
       NoSpaceException | RecordFormat | RecordFormatTest | Records | RecordsTest | ReplicatedLogException | SampleRecords |
-      StorageException | StreamName | TrimmedException ) |
+      StorageException | TrimmedException ) |
     io/replicatedlog/log/disk/( DirectoryDisk | DirectoryDiskTest | Disk | DiskFile | FileErrors | FileErrorsTest | NoSpaceErrors |
       SimulatedDisk | SimulatedFile ) |
     io/replicatedlog/log/segments/( BlankRecords | Damage | DamagedFiles | DamagedRecordException | DamagedSegment | DiskSpace |
       DurableMarker | FailureLatch | IntactRecords | KeptName | LocalizedNames | LocalizedNamesTest | LogRecovery | ReadView |
       RecordWindow | Repair | RepairSource | Segment | SegmentIndex | SegmentRepair | SegmentScan | SegmentedLog | SegmentedLogCheckTest |
-      SegmentedLogCrashTest | SegmentedLogDamageTest | SegmentedLogFailureTest | SegmentedLogHungDiskTest |
-      SegmentedLogIntactRecordsTest | SegmentedLogLinearizabilityTest | SegmentedLogPartialDamageTest | SegmentedLogRecoveryTest |
-      SegmentedLogRepairTest | SegmentedLogSmallDiskTest | SegmentedLogTest | SegmentedLogTrimTest | SegmentedLogTrimmedDamageTest |
+      SegmentedLogCrashTest | SegmentedLogDamageTest | SegmentedLogFailureTest | SegmentedLogHungDiskTest | SegmentedLogIntactRecordsTest |
+      SegmentedLogLinearizabilityTest | SegmentedLogPartialDamageTest | SegmentedLogRecoveryTest | SegmentedLogRepairTest |
+      SegmentedLogSmallDiskTest | SegmentedLogTest | SegmentedLogTrimTest | SegmentedLogTrimmedDamageTest |
       SegmentedLogUnreadableSectorTest | Segments | Start | Truncation | TruncationTest ) |
-    io/replicatedlog/metrics/( StateGauges ) |
+    io/replicatedlog/metrics/( ElectionMeters | ReplicationMeters | StateGauges ) |
+    io/replicatedlog/mutants/( Mutant ) |
+    io/replicatedlog/peers/( CallTimeout | HeartbeatClient | HeartbeatClients | HttpClients | PeerClient | PeerConnection |
+      PeerConnectionIT | PeerConnections | RestClients ) |
     io/replicatedlog/primary/( AckRounds | AckRoundsTest | Append | AppendDeadlines | AppendDeadlinesTest | AppendStreams | Backoff |
       BackoffTest | BatchDelay | BatchDelayTest | ElectionResult | EndMovedException | FakePeer | GroupCommit | GroupCommitTest |
       IdempotencyLinearizabilityTest | ManualExecutor | NoThreadTest | PendingAppends | PendingAppendsLinearizabilityTest |
-      PendingAppendsModelTest | PendingAppendsRaceTest | PendingAppendsTest | PendingReads | PendingReadsTest | PrimaryEpoch |
-      PrimaryLog | PrimaryLogEpochTest | PrimaryLogKeysTest | PrimaryLogReadTest | PrimaryLogRefillTest | PrimaryLogTest |
-      PrimaryLogTrimTest | Replication | ReplicationMeters | ReplicationProgress | ReplicationProgressFailureTest |
-      ReplicationProgressTest | ReplicationTest | SampleNodes | SamplePrimary | SampleReplication | SampleReplicator |
-      SecondaryReplicator | SecondaryReplicatorFencingTest | SecondaryReplicatorTest | StreamMovedException | StreamTails |
-      StreamTailsTest | WriteQuorum | WriteQuorumTest ) |
-    io/replicatedlog/protocol/( Acknowledgement | Batch | BatchTest | CallSize | CallSizeTest | CallTimeout | Failure | FailureTest |
-      HttpClients | MismatchException | NotAcknowledgedException | NotConfirmedException | Peer | PeerClient | PeerConnection |
-      PeerConnectionIT | PeerConnections | PositionTest | PreVoteRequest | ReadIndex | RecordedCallsTest | ReplicationRefusedException |
-      RestClients | UnaskedPeer | VoteRequest | WireJson | WireJsonTest ) |
-    io/replicatedlog/reading/( CommittedOffset | CommittedOffsetTest | LogPages | ReadLevel | ReadableEnd | ReadableEndTest |
+      PendingAppendsModelTest | PendingAppendsRaceTest | PendingAppendsTest | PendingReads | PendingReadsTest | PrimaryEpoch | PrimaryLog |
+      PrimaryLogEpochTest | PrimaryLogKeysTest | PrimaryLogReadTest | PrimaryLogRefillTest | PrimaryLogTest | PrimaryLogTrimTest |
+      Replication | ReplicationProgress | ReplicationProgressFailureTest | ReplicationProgressTest | ReplicationTest | SampleNodes |
+      SamplePrimary | SampleReplication | SampleReplicator | SecondaryReplicator | SecondaryReplicatorFencingTest |
+      SecondaryReplicatorTest | StreamMovedException | StreamTails | StreamTailsTest | WriteQuorum | WriteQuorumTest ) |
+    io/replicatedlog/process/( FileLimit | FileLimitTest ) |
+    io/replicatedlog/protocol/( Acknowledgement | Batch | BatchTest | CallSize | CallSizeTest | Failure | FailureTest | MismatchException |
+      NotAcknowledgedException | NotConfirmedException | Peer | PositionTest | PreVoteRequest | ReadIndex | RecordedCallsTest |
+      ReplicationRefusedException | UnaskedPeer | VoteRequest | WireJson | WireJsonTest ) |
+    io/replicatedlog/reading/( CommittedOffset | CommittedOffsetTest | EntryJson | LogPages | ReadLevel | ReadableEnd | ReadableEndTest |
       ReplacedLogDetector | SentEntries | SentEntriesTest | Subscriptions | TooManyReadersException | WaitingReaders |
       WaitingReadersTest ) |
     io/replicatedlog/released/( HttpApiTest | JavaApiTest | OperationTest | RecordedData | ReleasedList | SettingsTest | StoredDataTest |
       Text ) |
     io/replicatedlog/retention/( ExpiredEntries | ExpiredEntriesTest | RetainedBytesTest | Retention | RetentionTest ) |
-    io/replicatedlog/runtime/( FileLimit | FileLimitTest | Liveness | LogLines | ReadOnlyMode | ReadOnlyModeTest | Reasons ) |
+    io/replicatedlog/runtime/( Liveness | LogLines | ReadOnlyMode | ReadOnlyModeTest | Reasons ) |
     io/replicatedlog/secondary/( EpochGuard | HookedLog | LogComparison | MatchedLog | Refill | ReorderBuffer | ReorderBufferTest |
-      Replica | ReplicaDurabilityTest | ReplicaEpochTest | ReplicaFixture | ReplicaRefillTest | ReplicaRefusalTest |
-      ReplicaReopeningTest | ReplicaRepairTest | ReplicaTest | ReplicaTrimTest | ReplicaVoteTest | SampleBatch ) |
-    io/replicatedlog/settings/( BodyHeap | ClusterSecret | ClusterSecretTest | ConfigurationException | ConfigurationPageTest |
-      JvmOptionsTest | MisspelledSettings | MisspelledSettingsTest | NodeConfig | NodeConfigProducer | NodeConfigReader |
-      NodeConfigReaderTest | NodeUrl | Role | StorageConfig | WrongConfigurationTest ) |
+      Replica | ReplicaDurabilityTest | ReplicaEpochTest | ReplicaFixture | ReplicaRefillTest | ReplicaRefusalTest | ReplicaReopeningTest |
+      ReplicaRepairTest | ReplicaTest | ReplicaTrimTest | ReplicaVoteTest | SampleBatch ) |
+    io/replicatedlog/settings/( BodyHeap | ClusterSecret | ClusterSecretTest | ConfigurationException | ConfigurationPageTest | NodeConfig |
+      NodeConfigReader | NodeConfigReaderTest | NodeUrl | Role | StorageConfig | WrongConfigurationTest ) |
     io/replicatedlog/simulation/( AppendingClient | Archive | Attempt | Cluster | DiskFaults | Fault | FaultSchedule | InterruptedLog |
-      Invariants | Kind | LogInvariants | LossLimit | Machine | Mutant | MutantTest | NetworkFaults | Node | NodeDisk | NodeFactory |
-      Operator | ProcessEndedError | ProcessFaults | Quiet | ReadingClient | Recovery | RemoteNode | ReplicationInvariants | Run |
-      Simulation | SimulationTest | UntrimmedLog | VirtualTime | Wire ) |
-    io/replicatedlog/storage/( DataDirectory | Note | NoteFile | PeerCopies | Storage | StorageChange | StorageTest | WatchedDisk ) |
+      Invariants | Kind | LogInvariants | LossLimit | Machine | MutantTest | NetworkFaults | Node | NodeDisk | NodeFactory | Operator |
+      ProcessEndedError | ProcessFaults | Quiet | ReadingClient | Recovery | RemoteNode | ReplicationInvariants | Run | Simulation |
+      SimulationTest | UntrimmedLog | VirtualTime | Wire ) |
+    io/replicatedlog/storage/( BackupStream | DataDirectory | Note | NoteFile | PeerCopies | Storage | StorageChange | StorageTest |
+      WatchedDisk ) |
     io/replicatedlog/streams/( NamedStreams | NamedStreamsTest | SampleStreams | StreamIndex | StreamIndexTest | StreamSummary ) |
+    io/replicatedlog/syntax/( StreamName ) |
     io/replicatedlog/system/( PackagesTest ) |
     io/replicatedlog/system/benchmark/( Allocations | AppendBenchmark | BenchmarkIT | ClientBenchmark | EtcdCluster | EventsBenchmark |
       FailoverBenchmark | GrowthBenchmark | JetStreamCluster | KafkaCluster | PeerCluster | PeerProcesses | PeersBenchmark | PreparedLog |
       ServerWithEcho | StorageBenchmark | ThisLog | Window | Wrk ) |
     io/replicatedlog/system/console/( ConsoleIT ) |
-    io/replicatedlog/system/faults/( FaultLab | FaultLabIT | FaultyLink | FaultyPlace | FaultyPlaceIT | ForceFaults | NodeClock |
-      NodeDisk | NodeNamespace | Soak | Torture ) |
+    io/replicatedlog/system/faults/( FaultLab | FaultLabIT | FaultyLink | FaultyPlace | FaultyPlaceIT | ForceFaults | NodeClock | NodeDisk |
+      NodeNamespace | Soak | Torture ) |
     io/replicatedlog/system/fixture/( BitFlip | Closing | Command | EventClient | KeyStores | LastRelease | LibertyCluster | LibertyNode |
       Load | LogClient | Metrics | NumberReader | NumberWriter | Pause | ProcessUsage | RawHttp | SharedCluster | Tokens ) |
     io/replicatedlog/system/operation/( BillOfMaterialsIT | ClusterScriptIT | ClusterScriptTest | ComposeIT | ConfigurationIT |
-      DocumentsIT | FakeNode | JakartaClientIT | MetricsIT | PublishedClientIT | Recipe | ReplaceMachinesIT | SettingsIT |
-      TraceCollector | TracingIT | TutorialIT ) |
+      DocumentsIT | FakeNode | JakartaClientIT | MetricsIT | PublishedClientIT | Recipe | ReplaceMachinesIT | SettingsIT | TraceCollector |
+      TracingIT | TutorialIT ) |
     io/replicatedlog/system/operation/archive/( ArchiveApplication | ArchiveLog | ArchiveResource ) |
     io/replicatedlog/system/operation/orders/( OrdersApplication | OrdersResource ) |
     io/replicatedlog/system/promises/( ApiForTestsIT | CleanBetweenTestsIT | ClientIT | DiskTroubleIT | DurabilityIT | FailoverIT |
@@ -140,12 +142,12 @@
       RollingUpgradeIT | SecondaryIT | StoppedNodeIT | StorageFailureIT | StreamsIT | ThreeNodesIT | TrimIT | WrongClusterIT ) |
     io/replicatedlog/system/security/( AccessControlIT | TlsIT ) |
     io/replicatedlog/testing/( TestingApiSwitch | TestingClient | TestingResource ) |
-    io/replicatedlog/threads/( NodeThreads | RefusingExecutor | RetryingExecutor | RetryingExecutorTest | WakeableTask |
+    io/replicatedlog/threads/( NodeThreads | RetryingExecutor | RetryingExecutorTest ) |
+    io/replicatedlog/time/( Clock | ManualTime | Progress | ProgressTest | RefusingExecutor | Scheduler | WakeableTask |
       WakeableTaskTest ) |
-    io/replicatedlog/time/( Clock | ManualTime | Progress | ProgressTest | Scheduler ) |
     io/replicatedlog/tls/( RenewableTls | RenewableTlsTest | RestClientTls | ServerTls ) |
     io/replicatedlog/tracing/( SampleTraces | TracedAppends | TracedAppendsTest | Tracing ) |
-    io/replicatedlog/wiring/( WiringIT ) |
+    io/replicatedlog/wiring/( ReplicationBean | WiringIT ) |
     module/( module-info )
     )\.java</exclude-pattern>
 </ruleset>

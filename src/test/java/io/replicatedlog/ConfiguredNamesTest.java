@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.replicatedlog.protocol.CallTimeout;
+import io.replicatedlog.peers.CallTimeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

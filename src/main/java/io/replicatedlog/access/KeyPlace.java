@@ -2,7 +2,7 @@ package io.replicatedlog.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.settings.AccessFiles;
+import io.replicatedlog.configuration.AccessFiles;
 import io.replicatedlog.settings.ConfigurationException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,7 +1,7 @@
 package io.replicatedlog.access;
 
 import io.replicatedlog.access.AccessRefusedException.Reason;
-import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.syntax.StreamPattern;
 import io.replicatedlog.time.Clock;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -3,8 +3,8 @@ package io.replicatedlog.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
+import io.replicatedlog.configuration.AccessFiles;
 import io.replicatedlog.rules.Fingerprint;
-import io.replicatedlog.settings.AccessFiles;
 import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
 import java.io.InputStream;

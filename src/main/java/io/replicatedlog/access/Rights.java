@@ -1,7 +1,7 @@
 package io.replicatedlog.access;
 
-import io.replicatedlog.log.StreamName;
-import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.syntax.StreamName;
+import io.replicatedlog.syntax.StreamPattern;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

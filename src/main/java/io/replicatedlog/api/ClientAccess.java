@@ -1,6 +1,6 @@
 package io.replicatedlog.api;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 
 import io.replicatedlog.access.AccessRefusedException;
 import io.replicatedlog.access.AccessRefusedException.Reason;
@@ -11,13 +11,13 @@ import io.replicatedlog.access.TokenCheck;
 import io.replicatedlog.access.TokenPlace;
 import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.api.LimitedRoles.Scope;
-import io.replicatedlog.log.StreamName;
 import io.replicatedlog.metrics.ChangingGauges;
-import io.replicatedlog.protocol.HttpClients;
+import io.replicatedlog.peers.HttpClients;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.Settings;
+import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.OnceAMinute;

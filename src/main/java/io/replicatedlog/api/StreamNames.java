@@ -2,7 +2,7 @@ package io.replicatedlog.api;
 
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.syntax.StreamName;
 
 /** Checks the names of streams in requests. */
 public final class StreamNames {

@@ -1,6 +1,6 @@
 package io.replicatedlog.channel;
 
-import static io.replicatedlog.protocol.IdleConnections.MAX_IDLE_MS;
+import static io.replicatedlog.peers.IdleConnections.MAX_IDLE_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 

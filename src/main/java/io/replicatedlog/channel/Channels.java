@@ -1,10 +1,10 @@
 package io.replicatedlog.channel;
 
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.peers.RestClients;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Peer;
-import io.replicatedlog.protocol.RestClients;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;

@@ -3,6 +3,7 @@ package io.replicatedlog.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.replicatedlog.reading.JsonText;
 import io.replicatedlog.settings.BodyHeap;
 import jakarta.json.Json;
 import jakarta.json.JsonException;

@@ -2,10 +2,10 @@ package io.replicatedlog.lifecycle;
 
 import io.replicatedlog.access.Revocations;
 import io.replicatedlog.access.TokenSettings;
-import io.replicatedlog.settings.AccessFiles;
+import io.replicatedlog.configuration.AccessFiles;
+import io.replicatedlog.configuration.Ports;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.NodeConfig;
-import io.replicatedlog.settings.Ports;
 import io.replicatedlog.settings.Settings;
 import io.replicatedlog.tls.TlsStores;
 import java.util.function.Supplier;

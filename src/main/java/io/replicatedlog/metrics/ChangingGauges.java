@@ -1,6 +1,6 @@
 package io.replicatedlog.metrics;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 
 import java.util.Map;
 import org.eclipse.microprofile.metrics.MetricID;

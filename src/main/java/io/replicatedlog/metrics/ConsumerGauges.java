@@ -1,13 +1,12 @@
 package io.replicatedlog.metrics;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 
 import io.replicatedlog.consumers.ConsumerPosition;
 import io.replicatedlog.consumers.ConsumerState;
 import io.replicatedlog.consumers.ConsumerSurvey;
 import io.replicatedlog.consumers.ConsumerSurvey.Page;
-import io.replicatedlog.consumers.ConsumerWatch;
 import io.replicatedlog.time.Clock;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -1,6 +1,6 @@
 package io.replicatedlog.metrics;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 
 import io.replicatedlog.channel.Channels;

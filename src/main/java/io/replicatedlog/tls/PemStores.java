@@ -2,10 +2,10 @@ package io.replicatedlog.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.replicatedlog.calls.Pem;
-import io.replicatedlog.settings.AccessFiles;
+import io.replicatedlog.configuration.AccessFiles;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.Settings;
+import io.replicatedlog.syntax.Pem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

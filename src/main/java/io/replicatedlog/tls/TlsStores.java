@@ -2,7 +2,7 @@ package io.replicatedlog.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.settings.AccessFiles;
+import io.replicatedlog.configuration.AccessFiles;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.Settings;
 import java.io.IOException;

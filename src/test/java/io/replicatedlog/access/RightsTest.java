@@ -3,7 +3,7 @@ package io.replicatedlog.access;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.syntax.StreamPattern;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

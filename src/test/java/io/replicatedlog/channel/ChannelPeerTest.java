@@ -1,7 +1,7 @@
 package io.replicatedlog.channel;
 
 import static io.replicatedlog.channel.Samples.frames;
-import static io.replicatedlog.protocol.IdleConnections.MAX_IDLE_MS;
+import static io.replicatedlog.peers.IdleConnections.MAX_IDLE_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -12,7 +12,7 @@ class LateHealthTimersTest {
 
     private static final String HEALTH = "io.openliberty.microprofile.health40.internal.HealthCheck40ServiceImpl";
     private static final String TIMER = "java.util.TimerThread";
-    private static final String OWN = "io.replicatedlog.ReplicationBean";
+    private static final String OWN = "io.replicatedlog.wiring.ReplicationBean";
 
     @Test
     void shouldPrintNothingForATimerThatFindsTheHealthServiceStopped() {

@@ -5,8 +5,9 @@ import static java.util.logging.Level.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.threads.RefusingExecutor.Refusal;
 import io.replicatedlog.time.ManualTime;
+import io.replicatedlog.time.RefusingExecutor;
+import io.replicatedlog.time.RefusingExecutor.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.replicatedlog.api.append;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

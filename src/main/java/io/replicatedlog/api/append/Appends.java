@@ -1,7 +1,6 @@
 package io.replicatedlog.api.append;
 
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.append.AppendResult.AppendAnswer;
@@ -17,7 +16,6 @@ import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.LastEntry;
-import io.replicatedlog.log.StreamName;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.StreamMovedException;
@@ -29,7 +27,9 @@ import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.settings.Keep;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.threads.NodeThreads;
+import io.replicatedlog.wiring.ReplicationBean;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -1,9 +1,8 @@
 package io.replicatedlog.api.forward;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.election.Leadership;
@@ -17,6 +16,7 @@ import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
+import io.replicatedlog.wiring.ReplicationBean;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;

@@ -1,6 +1,6 @@
 package io.replicatedlog.api.ingest;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.http.Problem;

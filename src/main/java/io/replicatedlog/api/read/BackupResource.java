@@ -1,6 +1,6 @@
 package io.replicatedlog.api.read;
 
-import static io.replicatedlog.primary.ReplicationMeters.described;
+import static io.replicatedlog.metrics.ReplicationMeters.described;
 
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.LastEntries;
@@ -19,6 +19,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.storage.BackupStream;
 import io.replicatedlog.storage.LastBackup;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.time.Clock;

@@ -1,7 +1,6 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LastEntries;
@@ -15,6 +14,7 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
+import io.replicatedlog.wiring.ReplicationBean;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;

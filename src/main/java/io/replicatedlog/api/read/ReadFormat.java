@@ -6,6 +6,7 @@ import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.reading.Cursor;
+import io.replicatedlog.reading.EntryJson;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogReads;

@@ -1,8 +1,8 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.access.Rights;
-import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.streams.StreamSummary;
+import io.replicatedlog.syntax.StreamPattern;
 import java.util.ArrayList;
 import java.util.List;
 

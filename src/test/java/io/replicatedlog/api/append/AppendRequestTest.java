@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.replicatedlog.api.read.EntryJson;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Requests;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.reading.EntryJson;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfigReader;
 import io.replicatedlog.system.fixture.ApiDescription;

@@ -4,7 +4,6 @@ import static io.replicatedlog.api.SampleBeans.stub;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.access.Caller;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Revocations;
@@ -27,6 +26,7 @@ import io.replicatedlog.storage.Storage;
 import io.replicatedlog.threads.ManualThreads;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.tracing.Tracing;
+import io.replicatedlog.wiring.ReplicationBean;
 import jakarta.enterprise.inject.Instance;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;

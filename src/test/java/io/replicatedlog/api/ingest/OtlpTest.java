@@ -14,7 +14,7 @@ import io.opentelemetry.proto.logs.v1.LogsData;
 import io.opentelemetry.proto.logs.v1.ResourceLogs;
 import io.opentelemetry.proto.logs.v1.ScopeLogs;
 import io.replicatedlog.http.BadRequestProblem;
-import io.replicatedlog.http.JsonText;
+import io.replicatedlog.reading.JsonText;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.replicatedlog.backup;
 
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

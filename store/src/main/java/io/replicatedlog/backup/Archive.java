@@ -5,9 +5,9 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

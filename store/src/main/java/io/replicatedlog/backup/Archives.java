@@ -1,9 +1,9 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
-import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.RetentionAge;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

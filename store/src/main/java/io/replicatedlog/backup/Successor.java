@@ -1,8 +1,8 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Erasures;
+import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.replicatedlog.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -2,6 +2,7 @@ package io.replicatedlog.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.syntax.Erasure;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;

@@ -1,5 +1,8 @@
 package io.replicatedlog.log;
 
+import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamName;
+import io.replicatedlog.syntax.StreamPattern;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;

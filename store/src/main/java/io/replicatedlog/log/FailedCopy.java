@@ -1,5 +1,6 @@
 package io.replicatedlog.log;
 
+import io.replicatedlog.syntax.StreamName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

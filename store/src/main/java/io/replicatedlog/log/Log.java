@@ -1,5 +1,6 @@
 package io.replicatedlog.log;
 
+import io.replicatedlog.syntax.Erasure;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

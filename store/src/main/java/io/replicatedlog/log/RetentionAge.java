@@ -1,5 +1,6 @@
 package io.replicatedlog.log;
 
+import io.replicatedlog.syntax.Age;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

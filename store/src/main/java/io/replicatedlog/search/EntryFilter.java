@@ -1,7 +1,7 @@
 package io.replicatedlog.search;
 
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.syntax.StreamName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.SampleRecords;
+import io.replicatedlog.syntax.Age;
+import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.syntax.Age;
+import io.replicatedlog.syntax.Erasure;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

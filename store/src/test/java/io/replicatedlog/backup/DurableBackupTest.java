@@ -3,7 +3,7 @@ package io.replicatedlog.backup;
 import static io.replicatedlog.backup.SampleArchive.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

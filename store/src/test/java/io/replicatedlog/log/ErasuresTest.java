@@ -2,6 +2,7 @@ package io.replicatedlog.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.syntax.Erasure;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;

@@ -2,6 +2,7 @@ package io.replicatedlog.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.syntax.Erasure;
 import java.util.List;
 
 /** Appends messages of streams, and erasures, in the epoch 1. */

@@ -7,7 +7,7 @@ import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.StreamInfo;
-import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.syntax.StreamPattern;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -2,13 +2,13 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.log.StreamName;
-import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.Work;
 import io.replicatedlog.postgres.mirror.Mirror;
 import io.replicatedlog.postgres.mirror.Rebuild;
+import io.replicatedlog.syntax.StreamName;
+import io.replicatedlog.syntax.StreamPattern;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;

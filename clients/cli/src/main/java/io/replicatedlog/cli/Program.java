@@ -7,7 +7,7 @@ import io.replicatedlog.cli.shell.ExpandedPrefix;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Moments;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Prune;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -10,7 +10,7 @@ import io.replicatedlog.cli.calls.ReadLevel;
 import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Comparator;

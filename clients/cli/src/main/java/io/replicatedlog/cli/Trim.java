@@ -8,7 +8,7 @@ import io.replicatedlog.cli.calls.NodeStates;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.JsonLine;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.replicatedlog.postgres;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.replicatedlog.calls.Pem;
+import io.replicatedlog.syntax.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent.Entry;
-import io.replicatedlog.log.Erasure;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.mirror.MirrorTable.State;
+import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.system.fixture.WithPostgres;
 import java.sql.SQLException;
 import java.util.List;

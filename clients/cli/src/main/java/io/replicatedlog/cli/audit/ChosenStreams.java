@@ -1,7 +1,7 @@
 package io.replicatedlog.cli.audit;
 
-import io.replicatedlog.log.StreamName;
-import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.syntax.StreamName;
+import io.replicatedlog.syntax.StreamPattern;
 import java.util.List;
 
 /**

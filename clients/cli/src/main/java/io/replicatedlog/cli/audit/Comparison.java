@@ -1,7 +1,7 @@
 package io.replicatedlog.cli.audit;
 
 import io.replicatedlog.cli.audit.Runs.Run;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.syntax.StreamName;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;

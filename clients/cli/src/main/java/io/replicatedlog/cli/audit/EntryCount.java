@@ -1,6 +1,6 @@
 package io.replicatedlog.cli.audit;
 
-import io.replicatedlog.log.Erasure;
+import io.replicatedlog.syntax.Erasure;
 
 /** Counts the entries of chosen streams apart from the erasures that are sealed with them, which may concern other streams. Not thread-safe. */
 public final class EntryCount {

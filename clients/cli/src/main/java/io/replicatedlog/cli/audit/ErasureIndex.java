@@ -1,7 +1,7 @@
 package io.replicatedlog.cli.audit;
 
-import io.replicatedlog.log.Erasure;
-import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamPattern;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Map;

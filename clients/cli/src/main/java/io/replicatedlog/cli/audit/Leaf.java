@@ -3,7 +3,7 @@ package io.replicatedlog.cli.audit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.log.Entry.Kind;
-import io.replicatedlog.log.Erasure;
+import io.replicatedlog.syntax.Erasure;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.replicatedlog.cli.audit;
 
-import io.replicatedlog.log.Erasure;
+import io.replicatedlog.syntax.Erasure;
 import jakarta.json.Json;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonReaderFactory;

@@ -9,7 +9,7 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.log.Entry.Kind;
-import io.replicatedlog.log.Erasure;
+import io.replicatedlog.syntax.Erasure;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -8,7 +8,7 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.RefusedException;
-import io.replicatedlog.log.Erasure;
+import io.replicatedlog.syntax.Erasure;
 import java.util.function.Consumer;
 
 /** Reads the erasures that a log has, each of them once. Not thread-safe. */

@@ -1,6 +1,6 @@
 package io.replicatedlog.cli.shell;
 
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import java.util.function.Function;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -1,6 +1,6 @@
 package io.replicatedlog.cli.shell;
 
-import io.replicatedlog.log.Age;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;

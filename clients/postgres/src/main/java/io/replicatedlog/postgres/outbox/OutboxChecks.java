@@ -1,11 +1,11 @@
 package io.replicatedlog.postgres.outbox;
 
-import io.replicatedlog.log.Age;
-import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.RowSecurity;
 import io.replicatedlog.postgres.Schema;
+import io.replicatedlog.syntax.Age;
+import io.replicatedlog.syntax.StreamPattern;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;

@@ -1,0 +1,111 @@
+package io.replicatedlog.erasure;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Permit;
+import io.replicatedlog.api.read.ReadFormat;
+import io.replicatedlog.api.read.ReadParameters;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.Excerpt;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.storage.BackupStream;
+import jakarta.ws.rs.core.StreamingOutput;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Answers the reads and the backups of commands from a single node in this process, without the platform. */
+public final class ReadServer implements AutoCloseable {
+
+    private final HttpServer server;
+    private final Supplier<ReplicatedLogNode> nodes;
+
+    public ReadServer(Supplier<ReplicatedLogNode> nodes) throws IOException {
+        this.nodes = nodes;
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/api/v1/", this::answer);
+        server.start();
+    }
+
+    public String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    private void answer(HttpExchange exchange) throws IOException {
+        ReplicatedLogNode node = nodes.get();
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        int status = 200;
+        try {
+            write(node, exchange.getRequestURI(), body);
+        } catch (TrimmedException e) {
+            status = 410;
+            body.writeBytes(("{\"type\":\"trimmed\",\"start\":" + e.start() + "}").getBytes(UTF_8));
+        }
+        try (exchange) {
+            exchange.getResponseHeaders()
+                    .add("Log-Id", node.primaryLog().logId().orElseThrow().toString());
+            exchange.sendResponseHeaders(status, body.size());
+            body.writeTo(exchange.getResponseBody());
+        }
+    }
+
+    private static void write(ReplicatedLogNode node, URI uri, OutputStream out) throws IOException {
+        Map<String, String> query = new HashMap<>();
+        for (String pair : Objects.requireNonNullElse(uri.getQuery(), "none=").split("&")) {
+            query.put(pair.split("=", 2)[0], pair.split("=", 2)[1]);
+        }
+        Log log = node.storage().log();
+        String path = uri.getPath().substring("/api/v1/".length());
+        if ("cluster".equals(path)) {
+            out.write("""
+                    {"role":"PRIMARY","mode":"READ_WRITE","logId":"%s","start":%d,"end":%d,"committed":%<d}""".formatted(node.primaryLog().logId().orElseThrow(), log.start(), log.end())
+                    .getBytes(UTF_8));
+        } else if ("backup".equals(path)) {
+            long from = query.containsKey("from") ? Long.parseLong(query.get("from")) : log.start();
+            new BackupStream(
+                            node.shown(),
+                            node.storage().identity(),
+                            node.primaryLog().logId().orElseThrow(),
+                            from,
+                            log.end())
+                    .write(out);
+        } else {
+            ReadParameters given = new ReadParameters(
+                    query.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.of(query.get(name)))));
+            EntrySource source = given.shown(source(node, path, query.get("prefix")));
+            Excerpt excerpt = node.logReads()
+                    .read(source, given.request(source, ReadFormat.PAGE, 0, Permit.OPEN), Runnable::run, wait -> {})
+                    .toCompletableFuture()
+                    .join();
+            ((StreamingOutput) ReadFormat.PAGE.responses(given).apply(excerpt).getEntity()).write(out);
+        }
+    }
+
+    private static EntrySource source(ReplicatedLogNode node, String path, String prefix) {
+        if (path.startsWith("streams/")) {
+            return node.streams().named(path.substring("streams/".length()));
+        }
+        return prefix == null
+                ? node.wholeLog(ReadLevel.COMMITTED)
+                : node.streams().withPrefix(prefix);
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}

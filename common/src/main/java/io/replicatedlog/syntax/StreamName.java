@@ -1,0 +1,41 @@
+package io.replicatedlog.syntax;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The allowed names of streams. The names {@code .} and {@code ..} disappear from URLs. */
+public final class StreamName {
+
+    /** What a name may be, to complete a sentence. */
+    public static final String ALLOWED = "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..";
+
+    /** The start of the name of the stream in which a consumer stores its position. */
+    public static final String POSITIONS = "consumer:";
+
+    /** The start of the name of the stream in which a consumer sets entries aside. */
+    public static final String FAILED = "failed:";
+
+    /** The stream in which the primary records trims, if the log has a minimum age. */
+    public static final String TRIMS = "log:trims";
+
+    /** The starts of the names of a consumer's streams. */
+    public static final List<String> OF_CONSUMERS = List.of(POSITIONS, FAILED);
+
+    private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
+
+    private StreamName() {}
+
+    public static boolean isValid(String name) {
+        return VALID.matcher(name).matches();
+    }
+
+    /** Returns whether a name can start with this text. */
+    public static boolean isPrefix(String text) {
+        return isValid(text) || text.matches("\\.{0,2}");
+    }
+
+    /** Returns whether a name or a prefix starts as the streams of consumers do. */
+    public static boolean isOfConsumer(String text) {
+        return text.startsWith(OF_CONSUMERS.get(0)) || text.startsWith(OF_CONSUMERS.get(1));
+    }
+}

@@ -1,0 +1,638 @@
+package io.replicatedlog;
+
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.election.LinearizableReads;
+import io.replicatedlog.election.MemberReadiness;
+import io.replicatedlog.election.Witnesses;
+import io.replicatedlog.erasure.Eraser;
+import io.replicatedlog.erasure.ErasureRequests;
+import io.replicatedlog.erasure.Expiry;
+import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.NodeIds;
+import io.replicatedlog.heartbeat.QuorumWatch;
+import io.replicatedlog.idempotency.IdempotencyWindow;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.primary.AppendDeadlines;
+import io.replicatedlog.primary.AppendIntake;
+import io.replicatedlog.primary.Backoff;
+import io.replicatedlog.primary.Confirmations;
+import io.replicatedlog.primary.GroupCommit;
+import io.replicatedlog.primary.PendingAppends;
+import io.replicatedlog.primary.PendingReads;
+import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.primary.Replication;
+import io.replicatedlog.primary.ReplicationProgress;
+import io.replicatedlog.primary.SecondaryReplicator;
+import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.Peer;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.LogReads;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ReadableEnd;
+import io.replicatedlog.reading.ReplacedLogDetector;
+import io.replicatedlog.reading.ShownRecords;
+import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.reading.WholeLog;
+import io.replicatedlog.retention.MinimumAge;
+import io.replicatedlog.retention.Retention;
+import io.replicatedlog.retention.TrimRequests;
+import io.replicatedlog.runtime.Liveness;
+import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.NodeConfig.Failover;
+import io.replicatedlog.settings.StreamRules;
+import io.replicatedlog.storage.RecoveryPermission;
+import io.replicatedlog.storage.Storage;
+import io.replicatedlog.streams.IndexLimits;
+import io.replicatedlog.streams.MemoryStore;
+import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.streams.SortedStore;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.Scheduler;
+import io.replicatedlog.time.WakeableTask;
+import io.replicatedlog.tracing.Tracing;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * One node of the replicated log. Builds its parts and connects them:
+ *
+ * <pre>
+ * as the primary:    intake() ─► primaryLog ─► storage ◄─ groupCommit
+ *                                    └───────► replication ─► the other nodes
+ * as a secondary:    batches ─► replica ─► storage
+ * elections:         vote requests ─► replica, leadership ─► the other nodes
+ * clients that read: logReads() ─► the whole log, or a stream ─► storage
+ * </pre>
+ *
+ * <p>Each part is thread-safe by itself. Time, threads, randomness, the disk and the other nodes are given to the constructor: the
+ * server brings those of the platform, the simulation its own.
+ */
+public final class ReplicatedLogNode {
+
+    private final Storage storage;
+    private final Replica replica;
+    private final PendingAppends pending;
+    private final PrimaryLog primaryLog;
+    private final WaitingReaders readers;
+    private final ShownRecords shown;
+    private final NamedStreams streams;
+    private final ErasureRequests erasures;
+    private final Eraser eraser;
+    private final TrimRequests trims;
+    private final Heartbeats heartbeats;
+    private final NodeIds ids;
+    private final Replication replication;
+    private final AppendIntake intake;
+    private final Leadership leadership;
+    private final MemberReadiness readiness;
+    private final LinearizableReads linearizableReads;
+    private final Witnesses witnesses;
+    private final LogReads logReads;
+    private final Optional<Retention> retention;
+    private final Runtime runtime;
+    private final ReadOnlyMode readOnlyMode;
+    private final NodeConfig config;
+    private final NodeConfig.Bounds bounds;
+    private final Member self;
+    private final Tracing tracing;
+    private final Listener listener;
+
+    /**
+     * The executors of a node, by the work that each one runs.
+     *
+     * @param replication calls a secondary with entries, and waits for its answer
+     * @param calls calls other nodes for elections and reads, and wakes readers
+     * @param disk waits for the disk: forces, trims, and reads keys and streams
+     * @param answers completes what clients wait for
+     */
+    public record Threads(Executor replication, Executor calls, Executor disk, Executor answers) {}
+
+    /**
+     * The threads, the clock and the randomness of a node.
+     *
+     * @param logIds draws the id of a log that this node creates
+     * @param maxGatherNs how long a call or a force may wait for more entries, in nanoseconds
+     * @param hasBacklog whether requests queue for one of the server's threads
+     * @param keysMs how often a node looks for the idempotency keys and the erasures among new entries, in milliseconds
+     * @param retentionMs how often the log is trimmed to what the configuration keeps, in milliseconds
+     */
+    public record Runtime(
+            Threads threads,
+            Scheduler scheduler,
+            Clock clock,
+            RandomGenerator random,
+            Supplier<UUID> logIds,
+            long maxGatherNs,
+            BooleanSupplier hasBacklog,
+            long keysMs,
+            long retentionMs) {}
+
+    /** Opens what a node has stored. */
+    public interface Stores {
+
+        /** Opens the log and the identity, once; they are closed by the caller of the node's constructor. */
+        Storage open(Storage.Signals signals);
+
+        /** The store for the index of streams; called once, after {@link #open}. The node closes it. */
+        default SortedStore streamIndex() {
+            return new MemoryStore();
+        }
+
+        default IndexLimits indexLimits() {
+            return IndexLimits.DEFAULT;
+        }
+
+        /** Receives the number of bytes after each read for a rewrite; may wait, to limit its rate. */
+        default void rewrote(int bytes) {}
+
+        /** The log as the secondary side writes it. */
+        default Log received(Log log) {
+            return log;
+        }
+
+        /** The identity as votes and elections change it. */
+        default IdentityStore voted(IdentityStore identity) {
+            return identity;
+        }
+
+        /** The identity as the primary changes it. */
+        default IdentityStore led(IdentityStore identity) {
+            return identity;
+        }
+    }
+
+    /** Creates the connections to other nodes. */
+    public interface Connections {
+
+        /** The client for calls to a member. */
+        Peer peer(Member member);
+
+        /** Asks a member whether it is alive. */
+        Heartbeats.Probe heartbeat(Member member);
+    }
+
+    /** Told what a node does, for metrics and for clients that follow the primary. Must not wait. */
+    public interface Listener extends Leadership.Listener {
+
+        /** Counts the calls to one secondary. */
+        default SecondaryReplicator.Meters replicationTo(Member member) {
+            return SecondaryReplicator.Meters.NONE;
+        }
+
+        /** Entries were forced to the primary's disk. */
+        default void forced(long entries, long nanos) {}
+
+        @Override
+        default void primaryChanged() {}
+
+        @Override
+        default void electionEnded(Leadership.Outcome outcome) {}
+    }
+
+    /**
+     * Opens the storage and builds the node; {@link #start} lets it take part in the cluster.
+     *
+     * @param liveness shows whether this node is well
+     * @param readOnlyMode shows whether appends are accepted
+     * @throws io.replicatedlog.log.StorageException if the storage cannot be used
+     */
+    public ReplicatedLogNode(
+            NodeConfig config,
+            Liveness liveness,
+            ReadOnlyMode readOnlyMode,
+            Stores stores,
+            Connections connections,
+            Runtime runtime,
+            Tracing tracing,
+            Listener listener) {
+        this.config = config;
+        this.bounds = config.bounds();
+        this.self = new Member(config.url());
+        this.runtime = runtime;
+        this.readOnlyMode = readOnlyMode;
+        this.tracing = tracing;
+        this.listener = listener;
+        // Listeners call leadership() and replication(), because these parts are created after those that report to
+        // them.
+        storage = stores.open(new Storage.Signals(
+                liveness, readOnlyMode, change -> leadership().onStorageChange(change)));
+        Log log = storage.log();
+        IdentityStore identity = stores.voted(storage.identity());
+
+        ReadableEnd readable = new ReadableEnd(log, storage.committed());
+        readers = new WaitingReaders(
+                bounds.maxReaders(), readable::end, runtime.threads().calls());
+        shown = new ShownRecords(log, readers, storage::storeCommitted);
+        streams = newStreams(stores);
+
+        replica = newReplica(stores.received(log), identity);
+
+        pending = new PendingAppends(
+                List.of(), storage.committed(), runtime.threads().answers());
+        primaryLog = newPrimaryLog(stores.led(storage.identity()));
+
+        heartbeats = new Heartbeats(
+                connections::heartbeat,
+                config.heartbeatPeriodMs(),
+                runtime.scheduler(),
+                heartbeat -> replication().onHeartbeat(heartbeat));
+        ids = new NodeIds(self, storage.identity().load().node());
+        replication = newReplication(connections);
+        AppendDeadlines deadlines = new AppendDeadlines(pending, runtime.scheduler(), runtime.clock());
+        Confirmations confirmations = new Confirmations(
+                primaryLog,
+                replication,
+                deadlines,
+                new Confirmations.Settings(
+                        config.requestTimeoutMs(), config.failover() == Failover.NONE, config.quorum()),
+                runtime.scheduler(),
+                runtime.clock());
+        intake = new AppendIntake(
+                primaryLog,
+                readOnlyMode,
+                newGroupCommit(),
+                replication,
+                deadlines,
+                confirmations,
+                runtime.clock(),
+                bounds.maxWaitMs(),
+                this::moved);
+
+        leadership = newLeadership(identity, liveness, connections);
+        readiness = new MemberReadiness(
+                leadership, replica, storage.identity(), storage::failure, liveness, storage.divergence());
+        linearizableReads = new LinearizableReads(
+                self,
+                config.requestTimeoutMs(),
+                leadership::primary,
+                confirmations,
+                connections::peer,
+                readers,
+                storage.identity(),
+                runtime.threads().calls(),
+                runtime.scheduler());
+        witnesses = new Witnesses(storage, linearizableReads);
+        ReplacedLogDetector replaced = new ReplacedLogDetector(
+                log,
+                readOnlyMode,
+                primaryLog::isEstablished,
+                () -> replica.status().primaryEnd(),
+                replica::calls);
+        logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
+
+        erasures = new ErasureRequests(
+                shown, streams, intake, config.storage().erase().rules(), runtime.clock());
+        eraser = new Eraser(shown, streams, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
+
+        MinimumAge minimumAge = new MinimumAge(config.storage().keep(), log, primaryLog, runtime.clock());
+        trims = new TrimRequests(log, intake, minimumAge, runtime.threads().disk());
+        Retention.Limits kept = new Retention.Limits(
+                config.storage().retentionBytes(), config.storage().retentionMs());
+        retention = kept.isNone()
+                ? Optional.empty()
+                : Optional.of(new Retention(
+                        log, primaryLog, kept, minimumAge, storage.note(Retention.NOTE), runtime.clock()));
+    }
+
+    private NamedStreams newStreams(Stores stores) {
+        IdentityStore identity = storage.identity();
+        return new NamedStreams(
+                new NamedStreams.Source(
+                        shown,
+                        () -> identity.load().currentEpoch().map(Epoch::logId),
+                        () -> identity.load().recordVersion() > 1),
+                stores.streamIndex(),
+                stores.indexLimits(),
+                runtime.clock(),
+                runtime.threads().disk());
+    }
+
+    private Replica newReplica(Log received, IdentityStore identity) {
+        return new Replica(
+                received,
+                identity,
+                storage.committed(),
+                storage::requireResponsive,
+                new Replica.Listener() {
+                    @Override
+                    public void voted(long epoch) {
+                        leadership().voted(epoch);
+                    }
+
+                    @Override
+                    public void emptied() {
+                        leadership().emptied();
+                    }
+
+                    @Override
+                    public void follows(Batch batch) {
+                        leadership().follows(batch);
+                    }
+
+                    @Override
+                    public void trims() {
+                        streams.beforeTrim();
+                    }
+
+                    @Override
+                    public void diverged(Epoch caller, String why) {
+                        // Beside a working primary, the caller is the node that has strayed.
+                        if (identity.load().isOf(caller) || !leadership().hasPrimary()) {
+                            storage.divergence().found(why);
+                        }
+                    }
+
+                    @Override
+                    public boolean lacksPrimary() {
+                        return leadership().role() != Leadership.Role.PRIMARY
+                                && !leadership().hasPrimary();
+                    }
+
+                    @Override
+                    public void agrees() {
+                        storage.divergence().ended();
+                    }
+
+                    @Override
+                    public void moved() {
+                        ReplicatedLogNode.this.moved();
+                    }
+
+                    @Override
+                    public boolean offersToReplace(Epoch epoch) {
+                        return leadership().reachability().offersToReplace(epoch);
+                    }
+                },
+                runtime.random(),
+                new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()),
+                runtime.clock(),
+                config.recordVersion());
+    }
+
+    private PrimaryLog newPrimaryLog(IdentityStore identity) {
+        return new PrimaryLog(
+                storage.log(),
+                identity,
+                pending,
+                new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
+                streams,
+                new PrimaryLog.Settings(
+                        config.url(),
+                        bounds.maxWaitingAppends(),
+                        new IdempotencyWindow.Limits(bounds.idempotencyEntries(), bounds.idempotencyMs()),
+                        bounds.maxStreams(),
+                        config.recordVersion()),
+                runtime.clock(),
+                runtime.threads().disk());
+    }
+
+    private Replication newReplication(Connections connections) {
+        return new Replication(
+                primaryLog,
+                (member, answered) -> newReplicator(member, connections.peer(member), answered),
+                new Replication.Node(
+                        self,
+                        ids,
+                        heartbeats,
+                        new QuorumWatch(config.quorum(), readOnlyMode),
+                        readOnlyMode,
+                        runtime.clock(),
+                        runtime.scheduler(),
+                        this::moved,
+                        this::established,
+                        (over, by) -> leadership().onFenced(over, by)));
+    }
+
+    private SecondaryReplicator newReplicator(Member member, Peer peer, SecondaryReplicator.Listener answered) {
+        // A call has a connect, a write and a read in it, each with the time-out; longer than that it hangs.
+        ReplicationProgress.Limits limits = new ReplicationProgress.Limits(
+                bounds.maxBatchEntries(), bounds.maxBatchBytes(), bounds.idleProbeMs(), 3L * config.requestTimeoutMs());
+        return new SecondaryReplicator(
+                member,
+                peer,
+                primaryLog,
+                new ReplicationProgress(
+                        limits, new Backoff(bounds.backoffBaseMs(), bounds.backoffCapMs()), runtime.random()),
+                runtime.maxGatherNs(),
+                2L * bounds.maxBatchEntries(),
+                new SecondaryReplicator.Services(
+                        runtime.threads().replication(), runtime.scheduler(), runtime.clock(), ids, tracing, answered),
+                listener.replicationTo(member));
+    }
+
+    private GroupCommit newGroupCommit() {
+        return new GroupCommit(
+                storage.log(),
+                primaryLog,
+                runtime.threads().disk(),
+                runtime.clock(),
+                runtime.maxGatherNs(),
+                runtime.hasBacklog(),
+                new GroupCommit.Listener() {
+                    @Override
+                    public void forced(long entries, long nanos) {
+                        moved();
+                        replication.forced();
+                        listener.forced(entries, nanos);
+                    }
+
+                    @Override
+                    public boolean failed() {
+                        storage.check();
+                        return storage.failure().isEmpty();
+                    }
+                });
+    }
+
+    private Leadership newLeadership(IdentityStore identity, Liveness liveness, Connections connections) {
+        return new Leadership(
+                new Leadership.Settings(
+                        self,
+                        config.members().isEmpty() ? Optional.empty() : Optional.of(Members.of(config.members())),
+                        config.createsLog(),
+                        config.forbidsEmptyLog(),
+                        config.failover() == Failover.NONE,
+                        config.failover() == Failover.AUTOMATIC,
+                        config.electionTimeoutMs(),
+                        bounds.maxBatchBytes()),
+                new Leadership.Parts(
+                        storage.log(),
+                        identity,
+                        new RecoveryPermission(config.recoveryAnswers(), storage.disk()),
+                        liveness::failure,
+                        replica,
+                        primaryLog,
+                        replication,
+                        readOnlyMode,
+                        connections::peer,
+                        listener),
+                new Leadership.Environment(
+                        runtime.threads().calls(),
+                        runtime.scheduler(),
+                        runtime.clock(),
+                        runtime.random(),
+                        runtime.logIds()));
+    }
+
+    /** Takes part in the cluster from now on; called once. */
+    public void start() {
+        leadership.start();
+        leadership.reachability().start();
+        runtime.scheduler()
+                .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
+        retention.ifPresent(trim -> runtime.scheduler()
+                .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
+        repeatOnDisk(runtime.keysMs(), eraser::run);
+        StreamRules rules = config.storage().erase().rules();
+        if (!rules.expire().isEmpty()) {
+            repeatOnDisk(
+                    runtime.retentionMs(),
+                    new Expiry(rules, storage, shown, primaryLog, erasures, runtime.clock())::run);
+        }
+    }
+
+    /** Repeats a task that may take longer than its period. Its runs do not overlap. */
+    private void repeatOnDisk(long periodMs, Runnable task) {
+        runtime.scheduler().every(periodMs, new WakeableTask(runtime.threads().disk(), task)::wake);
+    }
+
+    /** The way of every client's request into the log. */
+    public AppendIntake intake() {
+        return intake;
+    }
+
+    /** Reads and follows {@link #wholeLog} or one of the {@link #streams}. */
+    public LogReads logReads() {
+        return logReads;
+    }
+
+    /** All entries that a level shows. */
+    public EntrySource wholeLog(ReadLevel level) {
+        return new WholeLog(shown, level);
+    }
+
+    /** The records as clients may see them. */
+    public ShownRecords shown() {
+        return shown;
+    }
+
+    public TrimRequests trims() {
+        return trims;
+    }
+
+    public ErasureRequests erasures() {
+        return erasures;
+    }
+
+    /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed, and checks new failed records. */
+    private void followCommitted() {
+        primaryLog.followKeys();
+        streams.follow();
+        erasures.eraseLateCopies();
+    }
+
+    private void established(Epoch currentEpoch) {
+        storage.divergence().ended();
+        readiness.leads();
+        leadership.onEstablished(currentEpoch);
+    }
+
+    /** Wakes readers if there may be more to read. */
+    private void moved() {
+        readers.moved();
+    }
+
+    /** Ends the waits of all readers, now and from now on. */
+    public void releaseReaders() {
+        readers.close();
+    }
+
+    /**
+     * Stops the calls to other nodes, and refuses appends.
+     *
+     * @return how many appends waited, whose clients were told that the outcome is unknown
+     */
+    public int stop() {
+        replication.stop();
+        readers.close();
+        int waiting = primaryLog.close();
+        streams.close();
+        return waiting;
+    }
+
+    /** The log, the identity and the committed offset, as they are stored. */
+    public Storage storage() {
+        return storage;
+    }
+
+    /** The log as the primary extends it. */
+    public PrimaryLog primaryLog() {
+        return primaryLog;
+    }
+
+    /** The appends that wait for other nodes. */
+    public PendingAppends pending() {
+        return pending;
+    }
+
+    /** The secondaries, as the primary sees them. */
+    public Replication replication() {
+        return replication;
+    }
+
+    /** The ids with which other nodes have answered. */
+    public NodeIds ids() {
+        return ids;
+    }
+
+    /** The primary's health checks of its secondaries. */
+    public Heartbeats heartbeats() {
+        return heartbeats;
+    }
+
+    /** The log as a secondary writes it. */
+    public Replica replica() {
+        return replica;
+    }
+
+    /** The role of this node, and who leads. */
+    public Leadership leadership() {
+        return leadership;
+    }
+
+    /** Decides whether clients may be sent to this node. */
+    public MemberReadiness readiness() {
+        return readiness;
+    }
+
+    /** Where readers wait for more entries. */
+    public WaitingReaders readers() {
+        return readers;
+    }
+
+    /** The entries that carry the name of a stream. */
+    public NamedStreams streams() {
+        return streams;
+    }
+
+    /** Reads that show everything that was committed before them. */
+    public LinearizableReads linearizableReads() {
+        return linearizableReads;
+    }
+
+    /** Checks the last entries that clients name. */
+    public Witnesses witnesses() {
+        return witnesses;
+    }
+}

@@ -1,0 +1,99 @@
+package io.replicatedlog.erasure;
+
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.ReplicatedLogException;
+import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.reading.ShownRecords;
+import io.replicatedlog.retention.MeasuredAge;
+import io.replicatedlog.settings.StreamRules;
+import io.replicatedlog.settings.StreamRules.Expire;
+import io.replicatedlog.storage.Storage;
+import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/**
+ * Appends an erasure whenever messages of some streams have reached their {@linkplain MeasuredAge measured age}, also if only an archive
+ * still has them.
+ *
+ * <p>Not thread-safe: run regularly, by one thread at a time, on primaries and secondaries.
+ */
+public final class Expiry {
+
+    private static final Logger LOG = Logger.getLogger(Expiry.class.getName());
+
+    /** Two erasures of a selection are a hundredth of the age apart, but at most this long. */
+    private static final long MAX_STEP_MS = 3_600_000;
+
+    private final StreamRules rules;
+    private final Log log;
+    private final PrimaryLog primary;
+    private final ErasureRequests requests;
+    private final Clock clock;
+    private final UnexpiredMessages unexpired;
+
+    /** By the age in milliseconds. */
+    private final Map<Long, MeasuredAge> ages = new HashMap<>();
+
+    /** By selection, the time of its next erasure. */
+    private final Map<String, Long> dueMs = new HashMap<>();
+
+    private boolean hasWarned;
+
+    public Expiry(
+            StreamRules rules,
+            Storage storage,
+            ShownRecords shown,
+            PrimaryLog primary,
+            ErasureRequests requests,
+            Clock clock) {
+        this.rules = rules;
+        this.log = storage.log();
+        this.primary = primary;
+        this.requests = requests;
+        this.clock = clock;
+        this.unexpired = new UnexpiredMessages(rules, shown, storage.note("expiry-messages"), clock);
+        rules.expire()
+                .forEach(rule -> ages.computeIfAbsent(
+                        rule.age().ms(),
+                        ageMs -> new MeasuredAge(log, primary, ageMs, storage.note("expiry-" + ageMs), clock)));
+    }
+
+    public void run() {
+        ages.values().forEach(MeasuredAge::observe);
+        try {
+            primary.logId().ifPresent(unexpired::follow);
+            unexpired.selections().forEach(this::expire);
+            hasWarned = false;
+        } catch (ReplicatedLogException e) {
+            LOG.log(
+                    hasWarned ? Level.FINE : Level.WARNING,
+                    "Expired entries are not erased yet; retrying: " + e.getMessage());
+            hasWarned = true;
+        }
+    }
+
+    /** The messages are forgotten only once their erasure is committed. So an erasure that is lost is repeated. */
+    private void expire(String selection) {
+        Expire rule = rules.ruleOf(selection).orElseThrow();
+        Erasure erasure = new Erasure(selection, ages.get(rule.age().ms()).expiredBefore());
+        boolean hasExpiredSpan = unexpired.joinBelow(selection, erasure.before());
+        long first = unexpired.first(selection);
+        if (!primary.isEstablished()
+                || first >= erasure.before()
+                || clock.nowMs() < dueMs.getOrDefault(selection, Long.MIN_VALUE)) {
+            return;
+        }
+        boolean isAppended =
+                requests.expire(erasure, first, first < log.start() && hasExpiredSpan, "expired after " + rule.age());
+        if (isAppended || first < log.start()) {
+            dueMs.put(
+                    selection, clock.nowMs() + Math.min(MAX_STEP_MS, rule.age().ms() / UnexpiredMessages.SPANS));
+        } else {
+            unexpired.forget(erasure);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.replicatedlog.erasure;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ShownRecords;
+import io.replicatedlog.settings.StreamRules;
+import io.replicatedlog.storage.Note;
+import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamPattern;
+import io.replicatedlog.time.Clock;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Remembers where each {@linkplain StreamRules#selectionOf selection of expiry} has messages. After a trim only archives have them, and
+ * they must expire there too. Entries that were trimmed before this node read them count as messages of every selection.
+ *
+ * <p>Not thread-safe: a part of {@link Expiry}.
+ */
+final class UnexpiredMessages {
+
+    /** A span collects the messages of this fraction of the age. */
+    static final int SPANS = 100;
+
+    private static final long NOTE_PERIOD_MS = 60_000;
+
+    private final StreamRules rules;
+    private final ShownRecords shown;
+    private final Note note;
+    private final Clock clock;
+
+    /** By selection, in the order of the log; none is empty. */
+    private final Map<String, Deque<Span>> spans = new TreeMap<>();
+
+    private Optional<UUID> logId = Optional.empty();
+
+    /** All committed entries below this offset were read. */
+    private long readEnd;
+
+    private long notedEnd;
+    private long noteDueMs = Long.MIN_VALUE;
+
+    /** Offsets with messages of one selection, both inclusive. */
+    private static final class Span {
+        long first;
+        long last;
+        final long closesMs;
+
+        Span(long first, long last, long closesMs) {
+            this.first = first;
+            this.last = last;
+            this.closesMs = closesMs;
+        }
+    }
+
+    UnexpiredMessages(StreamRules rules, ShownRecords shown, Note note, Clock clock) {
+        this.rules = rules;
+        this.shown = shown;
+        this.note = note;
+        this.clock = clock;
+    }
+
+    /** Reads the new committed entries of the log with this id. */
+    void follow(UUID present) {
+        if (!logId.equals(Optional.of(present))) {
+            logId = Optional.of(present);
+            remember();
+        }
+        long nowMs = clock.nowMs();
+        long start = shown.log().start();
+        if (readEnd < start) {
+            rules.selections().forEach(selection -> add(selection, readEnd, start - 1, nowMs));
+            readEnd = start;
+        }
+        long end = shown.readers().end(ReadLevel.COMMITTED);
+        while (readEnd < end && read(shown.page(readEnd, end, ReadLevel.COMMITTED), nowMs)) {
+            writeDownIfDue();
+        }
+        writeDownIfDue();
+    }
+
+    private boolean read(Records records, long nowMs) {
+        for (; readEnd < records.end(); readEnd++) {
+            String stream = records.streamAt(readEnd);
+            if (records.kindAt(readEnd) == Entry.Kind.ERASURE) {
+                records.entryAt(readEnd).asErasure().ifPresent(this::forget);
+            } else if (stream != null && records.kindAt(readEnd) == Entry.Kind.MESSAGE) {
+                rules.selectionOf(stream).ifPresent(selection -> add(selection, readEnd, readEnd, nowMs));
+            }
+        }
+        return !records.isEmpty();
+    }
+
+    private void add(String selection, long first, long last, long nowMs) {
+        Deque<Span> known = spans.computeIfAbsent(selection, any -> new ArrayDeque<>());
+        if (!known.isEmpty() && nowMs <= known.getLast().closesMs) {
+            known.getLast().last = last;
+        } else {
+            known.add(new Span(
+                    first,
+                    last,
+                    nowMs + rules.ruleOf(selection).orElseThrow().age().ms() / SPANS));
+        }
+    }
+
+    /** Forgets the messages that an erasure selects, if it covers their whole selection. */
+    void forget(Erasure erasure) {
+        spans.forEach((selection, known) -> {
+            if (erasure.pattern().includes(StreamPattern.of(selection))) {
+                known.removeIf(span -> span.last < erasure.before());
+                known.forEach(span -> span.first = Math.max(span.first, erasure.before()));
+            }
+        });
+        spans.values().removeIf(Deque::isEmpty);
+    }
+
+    /** The selections that may have messages. */
+    List<String> selections() {
+        return List.copyOf(spans.keySet());
+    }
+
+    /** No message of a selection is below this offset. */
+    long first(String selection) {
+        return spans.get(selection).getFirst().first;
+    }
+
+    /**
+     * Joins the spans that have expired, so that their number stays small on a node that appends no erasure.
+     *
+     * @return whether there is such a span
+     */
+    boolean joinBelow(String selection, long before) {
+        Deque<Span> known = spans.get(selection);
+        Span first = known.removeFirst();
+        while (!known.isEmpty() && known.getFirst().last < before) {
+            first.last = known.removeFirst().last;
+        }
+        known.addFirst(first);
+        return first.last < before;
+    }
+
+    /** The first line of the note. */
+    private String subject() {
+        return logId.orElseThrow() + " " + rules.protect() + " " + rules.expiryText();
+    }
+
+    private void remember() {
+        spans.clear();
+        readEnd = 0;
+        List<String> lines = note.load().map(text -> text.lines().toList()).orElse(List.of());
+        if (lines.size() >= 2 && lines.get(0).equals(subject())) {
+            readEnd = Long.parseLong(lines.get(1));
+            for (String line : lines.subList(2, lines.size())) {
+                String[] parts = line.split(" ");
+                spans.computeIfAbsent(parts[0], any -> new ArrayDeque<>())
+                        .add(new Span(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Long.MIN_VALUE));
+            }
+        }
+        notedEnd = readEnd;
+    }
+
+    private void writeDownIfDue() {
+        if (readEnd != notedEnd && clock.nowMs() >= noteDueMs) {
+            StringBuilder text = new StringBuilder(subject() + "\n" + readEnd + "\n");
+            spans.forEach((selection, known) ->
+                    known.forEach(span -> text.append(selection + " " + span.first + " " + span.last + "\n")));
+            note.store(text.toString());
+            notedEnd = readEnd;
+            noteDueMs = clock.nowMs() + NOTE_PERIOD_MS;
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.replicatedlog.streams;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.NewestFirst;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ShownRecords;
+import io.replicatedlog.search.EntryFilter;
+import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamPattern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The committed entries that have a prefix, or match a filter, or both. Examines the log, and so needs no index.
+ *
+ * @param prefix of the names of streams; empty for all entries, also those without a stream
+ * @param showsErasures whether erasures pass the filter; only without a prefix
+ */
+record ScannedLog(
+        Optional<String> prefix, EntryFilter filter, ShownRecords shown, boolean showsErased, boolean showsErasures)
+        implements EntrySource {
+
+    @Override
+    public Page page(long from, int most, long enoughBytes) {
+        LogPages.requireKept(shown.log(), from);
+        long end = end();
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        long next = from;
+        boolean lacksErased = false;
+        for (long examined = 0; examined < LogPages.MAX_EXAMINED_BYTES; ) {
+            Records records = shown.page(next, end, ReadLevel.COMMITTED);
+            if (records.isEmpty()) {
+                break;
+            }
+            for (; next < records.end(); next++) {
+                if (prefix.isPresent() && !isOurs(records.streamAt(next))) {
+                    continue;
+                }
+                if (!showsErased && records.isErasedAt(next)) {
+                    lacksErased = true;
+                } else if (filter.matches(records, next)
+                        || showsErasures && records.kindAt(next) == Entry.Kind.ERASURE) {
+                    entries.add(records.entryAt(next));
+                    bytes += records.messageSizeAt(next);
+                    if (entries.size() >= most || bytes >= enoughBytes) {
+                        return new Page(entries, next + 1, bytes, lacksErased);
+                    }
+                }
+            }
+            examined += records.sizeInBytes();
+        }
+        return new Page(entries, next, bytes, lacksErased);
+    }
+
+    /** @param name of a stream, or {@code null} */
+    private boolean isOurs(String name) {
+        return prefix.isEmpty() || name != null && name.startsWith(prefix.get());
+    }
+
+    @Override
+    public void fill(NewestFirst page) {
+        page.scan(shown, ReadLevel.COMMITTED, this::isOurs, showsErased, filter);
+    }
+
+    /** A search leaves erased entries out all the same, and says so. */
+    @Override
+    public EntrySource withErased() {
+        return new ScannedLog(prefix, filter, shown, !filter.isSearch(), showsErasures);
+    }
+
+    @Override
+    public EntrySource withErasures() {
+        return prefix.isPresent()
+                ? new WithErasures(this, StreamPattern.ofPrefix(prefix.get()), shown, Optional.empty())
+                : new ScannedLog(prefix, filter, shown, showsErased, true);
+    }
+
+    @Override
+    public boolean lacksErased(long from) {
+        return !showsErased
+                && shown.erasuresOf(from).anyMatch(erasure -> prefix.isEmpty() || maySelect(erasure, prefix.get()));
+    }
+
+    private boolean maySelect(Erasure erasure, String start) {
+        if (!erasure.isOfOneEntry()) {
+            return erasure.streams().startsWith(start) || erasure.pattern().matches(start);
+        }
+        Records one = shown.log().read(erasure.before() - 1, 1, 1);
+        return !one.isEmpty() && isOurs(one.streamAt(one.first()));
+    }
+
+    @Override
+    public long first() {
+        return shown.log().start();
+    }
+
+    @Override
+    public long end() {
+        return shown.readers().end(ReadLevel.COMMITTED);
+    }
+
+    /** Any committed entry ends the wait. */
+    @Override
+    public CompletableFuture<Void> await(long from) {
+        return shown.readers().await(ReadLevel.COMMITTED, from);
+    }
+
+    @Override
+    public boolean hasGaps() {
+        return true;
+    }
+}

@@ -1,0 +1,105 @@
+package io.replicatedlog.retention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.replicatedlog.erasure.LoneNode;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.primary.AppendIntake;
+import io.replicatedlog.primary.GroupCommit;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import io.replicatedlog.syntax.Age;
+import io.replicatedlog.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The reasons other than a young entry for which an operator's trim deletes nothing. */
+class TrimRequestsTest extends LoneNode {
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    @Override
+    protected Disk disk() {
+        return disk;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "60s"})
+    void shouldAllowOnlyCommittedEntriesOfAnEstablishedPrimary(String keep) {
+        startWithTwoOldEntries(keep);
+
+        assertThat(node.trims().check(2).entries()).isEqualTo(2);
+        assertRefused(Reason.NOT_COMMITTED, () -> node.trims().check(3));
+        node.primaryLog().stepDown("over");
+        assertRefused(Reason.READ_ONLY, () -> node.trims().check(2));
+        assertThat(log().start()).isZero();
+    }
+
+    @Test
+    void shouldDeleteNothingBeforeTheDiskHasTheRecord() {
+        startWithTwoOldEntries("60s");
+        TrimRequests trims = new TrimRequests(log(), intakeThatNeverForces(), minimumAge(time), Runnable::run);
+
+        CompletionStage<TrimRequests.Done> done = trims.carryOut(trims.check(2), "alice");
+        time.advance(2_000);
+
+        assertThat(done).isCompletedExceptionally();
+        assertThatThrownBy(done.toCompletableFuture()::join).hasMessageContaining("nothing was deleted");
+        assertThat(log().start()).isZero();
+    }
+
+    @Test
+    void shouldAskForARepeatIfTheAgesAreNotCheckedInTime() {
+        startWithTwoOldEntries("60s");
+        Clock racing = new Clock() {
+            @Override
+            public long nanoTime() {
+                time.advance(2_001);
+                return time.nanoTime();
+            }
+
+            @Override
+            public long wallClockMs() {
+                return time.wallClockMs();
+            }
+        };
+        TrimRequests trims = new TrimRequests(log(), node.intake(), minimumAge(racing), Runnable::run);
+
+        assertRefused(Reason.READ_ONLY, () -> trims.check(2));
+    }
+
+    private void startWithTwoOldEntries(String keep) {
+        settings.put("replicatedlog.keep", keep);
+        start();
+        append("order-1", "placed");
+        append("order-1", "paid");
+        time.advance(60_000);
+    }
+
+    private Log log() {
+        return node.storage().log();
+    }
+
+    private MinimumAge minimumAge(Clock clock) {
+        return new MinimumAge(Optional.of(Age.of("60s")), log(), node.primaryLog(), clock);
+    }
+
+    private AppendIntake intakeThatNeverForces() {
+        AppendIntake real = node.intake();
+        return new AppendIntake(
+                real.primary(),
+                real.readOnlyMode(),
+                new GroupCommit(log(), real.primary(), force -> {}, time, 0, () -> false, null),
+                real.replication(),
+                real.deadlines(),
+                real.confirmations(),
+                time,
+                real.maxWaitMs(),
+                real.moved());
+    }
+}

@@ -1,5 +1,0 @@
-/**
- * One node of the replicated log. Start with {@link io.replicatedlog.ReplicatedLogNode}, which builds and connects its parts;
- * {@link io.replicatedlog.ReplicationBean} brings it into the server.
- */
-package io.replicatedlog;
