@@ -19,6 +19,8 @@ COPY distribution/pom.xml distribution/
 COPY system-tests/pom.xml system-tests/
 COPY store/pom.xml store/
 COPY store/fixtures/pom.xml store/fixtures/
+COPY core/pom.xml core/
+COPY core/fixtures/pom.xml core/fixtures/
 COPY clients/java/pom.xml clients/java/
 COPY clients/postgres/pom.xml clients/postgres/
 COPY clients/cli/pom.xml clients/cli/
@@ -30,6 +32,7 @@ COPY examples/ examples/
 RUN mvn -q -B prepare-package -pl src -am -Dmaven.test.skip && mvn -q -B -N liberty:install-server
 COPY common/ common/
 COPY store/ store/
+COPY core/ core/
 COPY clients/ clients/
 COPY distribution/ distribution/
 COPY src/main/ src/main/

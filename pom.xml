@@ -17,6 +17,8 @@
     <module>common</module>
     <module>store</module>
     <module>store/fixtures</module>
+    <module>core</module>
+    <module>core/fixtures</module>
     <module>clients/java</module>
     <module>clients/postgres</module>
     <module>clients/cli</module>
@@ -380,7 +382,7 @@
               <include>*/src/test/java/**/*.java</include>
               <include>system-tests/programs/*/src/test/java/**/*.java</include>
               <include>system-tests/programs/contract/**/*.java</include>
-              <include>store/fixtures/src/main/java/**/*.java</include>
+              <include>*/fixtures/src/main/java/**/*.java</include>
               <include>clients/*/src/**/*.java</include>
               <include>examples/*/*/src/**/*.java</include>
             </includes>
@@ -439,7 +441,7 @@
         <integration.groups>gate | !(alone | outside-programs)</integration.groups>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
-        <integration.options>-XX:TieredStopAtLevel=1 -Dreleases.fixed=true -Dnodes.unverified=true -Ddev.test=StorageTest</integration.options>
+        <integration.options>-XX:TieredStopAtLevel=1 -Dreleases.fixed=true -Dnodes.unverified=true -Ddev.test=RightsTest</integration.options>
       </properties>
     </profile>
     <!-- For scripts/release. The client and the connector set maven.javadoc.skip to false. -->

@@ -44,7 +44,7 @@
   <dependencies>
     <dependency>
       <groupId>io.replicatedlog</groupId>
-      <artifactId>replicated-log-store</artifactId>
+      <artifactId>replicated-log-core</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -108,18 +108,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <version>${slf4j.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- MutantTest runs tests against changed classes. -->
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -286,8 +274,6 @@
           <!-- Lincheck extends the boot class path, about which a JVM that shares classes prints a warning. -->
           <argLine>-Xshare:off --add-opens=java.base/java.net=ALL-UNNAMED @{argLine}</argLine>
           <forkCount>2</forkCount>
-          <!-- The package of the longest, the simulation, comes early. -->
-          <runOrder>reversealphabetical</runOrder>
         </configuration>
         <executions>
           <!-- No build runs this execution, but Enter in dev mode prefers it to the default one. -->
@@ -299,7 +285,7 @@
             </goals>
             <configuration>
               <excludes>
-                <exclude>**/simulation/*, **/released/*, **/*SimulationTest, **/*ModelTest, io/replicatedlog/*Test, **/*$*</exclude>
+                <exclude>**/released/*, io/replicatedlog/*Test, **/*$*</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -332,37 +318,14 @@
       <dependencies>
         <dependency>
           <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-core-fixtures</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Orders the build: the client is attached to this module. -->
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
           <artifactId>replicated-log-client</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.replicatedlog</groupId>
-          <artifactId>replicated-log-cli</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>org.bouncycastle</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.replicatedlog</groupId>
-          <artifactId>replicated-log-junit</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.replicatedlog</groupId>
-          <artifactId>replicated-log-test-fixtures</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.replicatedlog</groupId>
-          <artifactId>replicated-log-store-fixtures</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>

@@ -36,6 +36,12 @@
     </dependency>
     <dependency>
       <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-core</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-cli</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -13,7 +13,7 @@
   <artifactId>replicated-log-test-fixtures</artifactId>
 
   <name>Replicated Log Test Fixtures</name>
-  <description>What the tests of several modules share: seeds, the history checker, and the recordings of releases. It uses no class of the product.</description>
+  <description>What the tests of several modules share: seeds, the history checker, mutants, the rules for code, and the recordings of releases. It uses no class of the product.</description>
 
   <properties>
     <source.folder>src</source.folder>
@@ -51,6 +51,17 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <version>${archunit.version}</version>
+    </dependency>
+    <!-- Runs tests against a mutant. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.parsson</groupId>
+      <artifactId>parsson</artifactId>
+      <version>${parsson.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

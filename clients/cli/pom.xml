@@ -110,7 +110,7 @@
       <dependencies>
         <dependency>
           <groupId>io.replicatedlog</groupId>
-          <artifactId>replicated-log-test-fixtures</artifactId>
+          <artifactId>replicated-log-core-fixtures</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>

@@ -7,12 +7,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.replicatedlog.peers.CallTimeout;
+import io.replicatedlog.protocol.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.faulttolerance.Timeout;
+import org.eclipse.microprofile.faulttolerance.exceptions.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /** Names of classes and methods in texts: the platform ignores a wrong one, and a call has the platform's time-out. */
@@ -36,6 +38,11 @@ class ConfiguredNamesTest {
         assertThat(OURS)
                 .as("a whole class with @Timeout needs a name without a method")
                 .noneMatch(ours -> ours.isAnnotatedWith(Timeout.class));
+    }
+
+    @Test
+    void shouldRecognizeTheTimeoutOfThePlatformByItsName() {
+        assertThat(Failure.isTimeout(new TimeoutException("replicate"))).isTrue();
     }
 
     @Test

@@ -154,8 +154,8 @@ class GuardsTableTest {
 
     private static boolean exists(String test) throws IOException {
         String[] names = test.split("#");
-        for (String module :
-                List.of("src/test/java", "system-tests/src/test", "store/src/test", "clients/cli/src/test")) {
+        for (String module : List.of(
+                "src/test/java", "system-tests/src/test", "core/src/test", "store/src/test", "clients/cli/src/test")) {
             try (Stream<Path> files = Files.walk(Path.of(module))) {
                 for (Path file :
                         files.filter(one -> one.endsWith(names[0] + ".java")).toList()) {

@@ -68,7 +68,8 @@ class MonitorsTest {
     }
 
     private static List<Path> sources() throws IOException {
-        List<Path> roots = new ArrayList<>(List.of(Path.of("src/main"), Path.of("store/src/main")));
+        List<Path> roots =
+                new ArrayList<>(List.of(Path.of("src/main"), Path.of("core/src/main"), Path.of("store/src/main")));
         try (Stream<Path> modules = Files.list(Path.of("clients"))) {
             modules.map(module -> module.resolve("src/main"))
                     .filter(Files::isDirectory)

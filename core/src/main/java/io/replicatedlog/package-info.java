@@ -1,5 +1,5 @@
 /**
  * One node of the replicated log. Start with {@link io.replicatedlog.ReplicatedLogNode}, which builds and connects its parts;
- * {@link io.replicatedlog.wiring.ReplicationBean} brings it into the server.
+ * the server's {@code ReplicationBean} runs it on the platform. {@code core/README.md} has a reading path.
  */
 package io.replicatedlog;

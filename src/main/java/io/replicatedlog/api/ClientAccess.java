@@ -11,12 +11,12 @@ import io.replicatedlog.access.TokenCheck;
 import io.replicatedlog.access.TokenPlace;
 import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.api.LimitedRoles.Scope;
+import io.replicatedlog.configuration.ServerSettings;
 import io.replicatedlog.metrics.ChangingGauges;
 import io.replicatedlog.peers.HttpClients;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.settings.NodeConfig;
-import io.replicatedlog.settings.Settings;
 import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
@@ -107,7 +107,7 @@ public class ClientAccess implements DynamicFeature {
                             new Tag("reason", reason.toString())));
         }
         if (config.access().clientAuthentication()) {
-            TokenSettings given = new TokenSettings(Settings.of(settings));
+            TokenSettings given = new TokenSettings(ServerSettings.of(settings));
             place = given.tokenPlace();
             revocations = config.access()
                     .revokedFile()

@@ -186,7 +186,7 @@ final class ChannelPeer implements Peer {
             scheduler.after(MAX_IDLE_MS, () -> endIfIdle(next));
         } catch (IOException | RuntimeException | Error e) {
             BrokenClasses.check(e);
-            failed(next, Failure.describeOpening(e), e);
+            failed(next, OpeningFailure.describe(e), e);
         }
     }
 

@@ -7,7 +7,6 @@ import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Failure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -83,7 +82,7 @@ final class ChannelReceiver implements AutoCloseable {
             channel.call(primary.get(), client -> client.batches(id));
             channel.receive();
         } catch (IOException | RuntimeException e) {
-            channel.send(Failure.describeOpening(e).getBytes(UTF_8));
+            channel.send(OpeningFailure.describe(e).getBytes(UTF_8));
             throw e;
         }
         channel.send(new byte[0]);

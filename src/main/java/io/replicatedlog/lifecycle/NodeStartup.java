@@ -5,6 +5,7 @@ import static java.util.logging.Level.SEVERE;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.configuration.NodeConfigProducer;
+import io.replicatedlog.configuration.ServerSettings;
 import io.replicatedlog.dns.MemberLookups;
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.heartbeat.Quorum;
@@ -16,7 +17,6 @@ import io.replicatedlog.process.ProductVersion;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeUrl;
-import io.replicatedlog.settings.Settings;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.wiring.ReplicationBean;
 import jakarta.annotation.Priority;
@@ -74,7 +74,7 @@ public class NodeStartup {
 
     void start(@Observes @Priority(LIBRARY_BEFORE) Startup startup) {
         try {
-            start(StartChecks.checked(Settings.of(settings), configured::get));
+            start(StartChecks.checked(ServerSettings.of(settings), configured::get));
         } catch (RuntimeException e) {
             // The container wraps what a bean throws while it is made, each kind of bean in another way.
             Throwable cause = e;

@@ -1,5 +1,6 @@
 package io.replicatedlog.metrics;
 
+import static io.replicatedlog.consumers.ConsumerSurvey.PERIOD_MS;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 import static java.util.logging.Level.FINE;
 
@@ -34,8 +35,6 @@ import java.util.logging.Logger;
 public class ConsumerWatch {
 
     private static final Logger LOG = Logger.getLogger(ConsumerWatch.class.getName());
-
-    static final long PERIOD_MS = 5_000;
 
     private final List<Consumer<Page>> listeners = new CopyOnWriteArrayList<>();
 

@@ -1,6 +1,7 @@
 package io.replicatedlog.wiring;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.configuration.ServerSettings;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.heartbeat.Heartbeats;
@@ -18,7 +19,6 @@ import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
-import io.replicatedlog.settings.Settings;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.threads.NodeThreads;
@@ -157,7 +157,7 @@ class NodeParts {
     @Singleton
     CertificateWatch certificate(Config settings) {
         CertificateWatch watch = new CertificateWatch(
-                new TlsStores(Settings.of(settings))::certificateEnds,
+                new TlsStores(ServerSettings.of(settings))::certificateEnds,
                 Optional.of(config.url()).filter(url -> !config.isAlone()),
                 Instant::now);
         if (config.access().tls()) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.system.fixture.Command;
+import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The real library, where the temporary directory and the data directory are mounted {@code noexec}. */
 @Tag("exhaustive")
@@ -42,6 +45,18 @@ class RocksLibraryTest {
         if (isMounted) {
             Command.run("umount", noexec.toString());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3", "false, 120"})
+    void shouldUnpackTheLibraryRarelyInAnHourOfFailures(boolean isNoexec, long mostAttempts) {
+        ManualTime time = new ManualTime();
+        UnloadableLibrary library = new UnloadableLibrary(isNoexec, time);
+
+        time.every(1_000, library);
+        time.advance(3_600_000);
+
+        assertThat(library.attempts()).isBetween(1L, mostAttempts);
     }
 
     @Test

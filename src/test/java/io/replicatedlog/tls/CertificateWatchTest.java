@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificateWatchTest {
 
@@ -58,6 +60,24 @@ class CertificateWatchTest {
 
             assertThat(watch.remainingSeconds()).isEqualTo(999 * 3_600);
             assertThat(lines.all()).singleElement().asString().contains("Cannot read the key store", "/keys");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLogLittleInAnHourWithAnUnreadableOrExpiredCertificate(boolean isUnreadable) {
+        if (isUnreadable) {
+            stored = () -> {
+                throw new ConfigurationException("TLS_KEY_STORE", "a key store");
+            };
+        }
+        try (LogLines lines = new LogLines(CertificateWatch.class)) {
+            for (long ms = 1; ms <= 3_600_000; ms += CertificateWatch.PERIOD_MS) {
+                now = END.plusMillis(ms);
+                watch.check();
+            }
+
+            assertThat(lines.all()).hasSizeBetween(1, 99);
         }
     }
 

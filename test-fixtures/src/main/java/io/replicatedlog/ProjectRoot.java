@@ -4,11 +4,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Maven runs the tests of a module in the module's folder; other tools run them in the root. */
-final class ProjectRoot {
+public final class ProjectRoot {
 
     private ProjectRoot() {}
 
-    static Path resolve(String path) {
+    public static Path resolve(String path) {
         Path root = Path.of("").toAbsolutePath();
         while (!Files.isDirectory(root.resolve("clients/cli"))) {
             root = root.getParent();

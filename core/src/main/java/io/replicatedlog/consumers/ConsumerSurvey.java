@@ -21,6 +21,9 @@ import java.util.function.Predicate;
  */
 public final class ConsumerSurvey {
 
+    /** The time between two surveys. */
+    public static final long PERIOD_MS = 5_000;
+
     /** The limit of consumers with metrics, and of one page of a list. */
     public static final int MAX_CONSUMERS = 1_000;
 

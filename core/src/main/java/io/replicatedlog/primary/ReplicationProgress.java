@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
  * The state of replication to one secondary: decides what to send next, and when. It stores no entries, only the next
  * offset, so a secondary that is a million entries behind costs no memory.
  *
- * <p>One call runs at a time: {@link #send} reserves it, and {@link #acknowledged}, {@link #failed},
- * {@link #steppedBack} or {@link #abandoned} ends it. Call {@link #send} whenever something may have changed: after an
+ * <p>One call runs at a time: {@link #reserveCall} reserves it, and {@link #acknowledged}, {@link #failed},
+ * {@link #steppedBack} or {@link #abandoned} ends it. Call {@link #reserveCall} whenever something may have changed: after an
  * append, the end of a call or a heartbeat, and at {@link #notBeforeMs}.
  *
  * <p>Thread-safe: guarded by its own monitor. Times are milliseconds on one monotonic clock.
@@ -165,7 +165,7 @@ public final class ReplicationProgress {
      * <p>After this the next call may start. Handle everything else in the answer before; otherwise the next answer
      * could overtake it.
      *
-     * @param call from {@link #send}
+     * @param call from {@link #reserveCall}
      * @param sent how many entries the call carried
      * @param end the end of the primary's log
      */
@@ -219,7 +219,7 @@ public final class ReplicationProgress {
     /**
      * Ends a call whose start did not match the secondary's log. The next call probes an earlier offset at once.
      *
-     * @param call from {@link #send}
+     * @param call from {@link #reserveCall}
      * @param from the offset to probe next
      */
     public synchronized void steppedBack(long nowMs, Call call, long from) {

@@ -22,7 +22,7 @@ import java.util.UUID;
  * preceding entry, and records. Big-endian:
  *
  * <pre>
- *  0  int32   magic "RLB7"; "RLB8" if the log uses records of version 2
+ *  0  int32   magic "RLB7"; "RLB8" or "RLB9" if the log uses records of version 2 or 3
  *  4  int64   log id, upper half
  * 12  int64   log id, lower half
  * 20  int64   epoch of the primary
@@ -148,7 +148,7 @@ public record Batch(
             ByteBuffer in = ByteBuffer.wrap(bytes);
             int recordVersion = in.getInt() - MAGIC + 1;
             if (recordVersion < 1 || recordVersion > RecordFormat.VERSION) {
-                throw new CorruptRecordException("not a batch: it does not start with \"RLB7\" or \"RLB8\"");
+                throw new CorruptRecordException("not a batch: it does not start with \"RLB7\", \"RLB8\" or \"RLB9\"");
             }
             Epoch currentEpoch = new Epoch(new UUID(in.getLong(), in.getLong()), in.getLong());
             long previousEpoch = in.getLong();

@@ -3,7 +3,6 @@ package io.replicatedlog.protocol;
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.log.ReplicatedLogException;
-import jakarta.ws.rs.WebApplicationException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -15,10 +14,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import org.eclipse.microprofile.faulttolerance.exceptions.TimeoutException;
 
 /** Describes failed calls to other nodes in a few words. */
 public final class Failure {
+
+    private static final String PLATFORM_TIMEOUT =
+            "org.eclipse.microprofile.faulttolerance.exceptions.TimeoutException";
 
     private Failure() {}
 
@@ -27,15 +28,6 @@ public final class Failure {
         return ownMessage(failure)
                 .or(() -> ConnectionFault.describe(failure, "TLS_AUTHORITIES_FILE or TLS_TRUST_STORE"))
                 .orElseGet(() -> describeUnusual(failure));
-    }
-
-    /** Describes a failed call that opens a channel. */
-    public static String describeOpening(Throwable failure) {
-        if (failure instanceof WebApplicationException refused) {
-            int status = refused.getResponse().getStatus();
-            return "status " + status + (status == 404 ? ", as from an earlier release or with channels off" : "");
-        }
-        return describe(failure);
     }
 
     private static String describeUnusual(Throwable failure) {
@@ -70,9 +62,10 @@ public final class Failure {
                 .findFirst();
     }
 
-    /** Returns whether the failure is a time-out. */
+    /** Returns whether the failure is a time-out: of a socket, or of the {@code @Timeout} of the server's REST clients. */
     public static boolean isTimeout(Throwable failure) {
-        return failure instanceof TimeoutException || rootOf(failure) instanceof SocketTimeoutException;
+        return PLATFORM_TIMEOUT.equals(failure.getClass().getName())
+                || rootOf(failure) instanceof SocketTimeoutException;
     }
 
     /** Returns whether the connection was refused: the called process has ended. */

@@ -215,7 +215,7 @@ public final class WireJson {
      *
      * @param status the HTTP status of the answer
      */
-    static RuntimeException failure(int status, JsonObject problem) {
+    public static RuntimeException failure(int status, JsonObject problem) {
         String type = problem.getString("type", "");
         String detail = problem.getString("detail", "no detail");
         if (type.equals(MISMATCH)) {

@@ -2,6 +2,8 @@ package io.replicatedlog.reading;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.replicatedlog.log.Entry;
+import java.io.IOException;
+import java.io.Writer;
 
 /** Writes entries as JSON, each on one line. Stateless. */
 public final class EntryJson {
@@ -39,8 +41,25 @@ public final class EntryJson {
         return json.append('}').toString();
     }
 
-    static CharSequence quoted(String text) {
+    public static CharSequence quoted(String text) {
         return quote(text, new StringBuilder(text.length() + 2));
+    }
+
+    /** Writes a page of entries with its offsets, and flushes the writer. */
+    public static void writePage(Excerpt excerpt, boolean asJson, Writer text) throws IOException {
+        text.write("{\"entries\":[");
+        String[] separator = {""};
+        long next = excerpt.read(entry -> {
+            text.append(separator[0]).append(of(entry, asJson));
+            separator[0] = ",";
+        });
+        EntrySource source = excerpt.source();
+        text.write("],\"next\":" + next + ",\"start\":" + excerpt.log().start());
+        if (!source.isOneStream()) {
+            text.write(",\"end\":" + (source.hasGaps() ? source.end() : excerpt.end()));
+        }
+        text.write(",\"committed\":" + excerpt.committed() + (excerpt.isTrimmed() ? ",\"trimmed\":true" : ""));
+        text.append(excerpt.lacksErased() ? ",\"erased\":true}" : "}").flush();
     }
 
     private static StringBuilder quote(String text, StringBuilder json) {

@@ -1,13 +1,11 @@
 package io.replicatedlog.runtime;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Optional;
 
 /**
  * The liveness of this node, and the reasons if it is not alive. A node is alive from its start; only its own failures
  * change that, never another node's or a lost quorum. Thread-safe.
  */
-@ApplicationScoped
 public class Liveness {
 
     /** The name of the health check. Heartbeats look for the name, so that other applications do not count as nodes. */

@@ -1,6 +1,5 @@
 package io.replicatedlog.runtime;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -8,7 +7,6 @@ import java.util.stream.Stream;
  * The read-only flag of this node: appends are refused while at least one cause is active. Reads, replication and
  * waiting clients are unaffected. One bean controls each cause; every append reads the flag. Thread-safe.
  */
-@ApplicationScoped
 public class ReadOnlyMode {
 
     /** The reasons for refusing appends. */

@@ -72,12 +72,12 @@ public final class NodeConfigReader {
     }
 
     /** The names of all settings, after {@link #read}. */
-    Set<String> names() {
+    public Set<String> names() {
         return Set.copyOf(names);
     }
 
     /** The settings that differ from their defaults, on one line and without the secret. Call it after {@link #read}. */
-    String changedSettings() {
+    public String changedSettings() {
         return changed.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue().replaceAll("\\s+", " "))
                 .collect(Collectors.joining(" "));

@@ -92,7 +92,7 @@ public final class StreamRules {
     }
 
     /** A warning for each rule of expiry by which a person might mean months. */
-    List<String> warnings() {
+    public List<String> warnings() {
         return expire().stream()
                 .flatMap(rule -> rule
                         .age()

@@ -11,10 +11,6 @@ import io.opentelemetry.api.trace.TraceId;
 import io.opentelemetry.api.trace.TraceState;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
-import jakarta.annotation.PostConstruct;
-import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.inject.Instance;
-import jakarta.inject.Inject;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -23,8 +19,7 @@ import java.util.function.Supplier;
  * current thread, but calls to secondaries run on other threads than the appends. Does nothing without telemetry.
  * Thread-safe.
  */
-@ApplicationScoped
-public class Tracing {
+public final class Tracing {
 
     /**
      * An unsampled parent: a parent-based sampler samples no span below it, on any node. Its trace id is the last one
@@ -37,22 +32,15 @@ public class Tracing {
                     TraceFlags.getDefault(),
                     TraceState.getDefault())));
 
-    @Inject
-    private Instance<Tracer> tracers;
+    private final Tracer tracer;
 
-    private Tracer tracer;
-
-    @PostConstruct
-    void start() {
-        tracer =
-                tracers.isResolvable() ? tracers.get() : OpenTelemetry.noop().getTracer(Tracing.class.getPackageName());
+    public Tracing(Tracer tracer) {
+        this.tracer = tracer;
     }
 
     /** Creates an instance that makes no spans. */
     public static Tracing none() {
-        Tracing none = new Tracing();
-        none.tracer = OpenTelemetry.noop().getTracer(Tracing.class.getPackageName());
-        return none;
+        return new Tracing(OpenTelemetry.noop().getTracer(Tracing.class.getPackageName()));
     }
 
     /** The trace of the calling thread's request. */

@@ -1,13 +1,10 @@
 package io.replicatedlog.consumers;
 
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.metrics.ConsumerWatch;
 import io.replicatedlog.time.Clock;
 
 /** The survey of consumers, as a task for tests in other packages. */
 public final class SampleSurvey implements Runnable {
-
-    public static final long PERIOD_MS = ConsumerWatch.PERIOD_MS;
 
     private final ConsumerSurvey survey;
 

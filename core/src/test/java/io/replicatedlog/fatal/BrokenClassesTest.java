@@ -53,12 +53,12 @@ class BrokenClassesTest {
         BrokenClasses.check(
                 new CompletionException(new IOException(new NoClassDefFoundError("io/replicatedlog/Gone"))));
         CompletableFuture.completedFuture(1).whenComplete(BrokenClasses.checked((one, failure) -> {
-            throw new NoClassDefFoundError("com/nimbusds/jose/JWSObject");
+            throw new NoClassDefFoundError("com/fasterxml/jackson/core/JsonParser");
         }));
 
         assertThat(found)
                 .extracting(Throwable::getMessage)
-                .containsExactly("io/replicatedlog/Gone", "com/nimbusds/jose/JWSObject");
+                .containsExactly("io/replicatedlog/Gone", "com/fasterxml/jackson/core/JsonParser");
     }
 
     @Test
@@ -96,7 +96,8 @@ class BrokenClassesTest {
     @Test
     void shouldCheckOrRethrowEveryCaughtError() throws IOException {
         StringBuilder sources = new StringBuilder();
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+        try (Stream<Path> files =
+                Stream.concat(Files.walk(Path.of("core/src/main/java")), Files.walk(Path.of("src/main/java")))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 sources.append(Files.readString(file));
             }

@@ -4,15 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.erasure.ErasureRequests;
 import io.replicatedlog.log.disk.SimulatedDisk;
-import io.replicatedlog.rocks.UnloadableLibrary;
-import io.replicatedlog.settings.ConfigurationException;
-import io.replicatedlog.tls.CertificateWatch;
-import io.replicatedlog.tls.TlsStores;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * An hour of each failure that a node retries by itself costs little, and the cluster works soon after its end. A new
- * retry loop needs a row here.
+ * retry loop needs a row here, or a like test beside its class if that is part of the server.
  */
 @Tag("exhaustive")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a retry without any pause never lets time pass
@@ -54,8 +46,6 @@ class LastingFailureTest {
 
     static Stream<Row> failures() {
         return Stream.of(
-                new Row("the library of RocksDB is on noexec", "", cluster -> unloadable(cluster, true, 3)),
-                new Row("the library of RocksDB cannot be unpacked", "", cluster -> unloadable(cluster, false, 120)),
                 new Row(
                         "the index of streams cannot be saved",
                         "indexed on the heap",
@@ -145,18 +135,7 @@ class LastingFailureTest {
                     cluster.other.kill();
                     cluster.secondary.loseStorage();
                     cluster.secondary.startIfDown();
-                }),
-                new Row(
-                        "the key store cannot be read",
-                        "Cannot read the key store",
-                        cluster -> watchCertificate(cluster, () -> {
-                            throw new ConfigurationException("TLS_KEY_STORE", "a key store");
-                        })),
-                new Row(
-                        "the certificate has expired",
-                        "certificate expired",
-                        cluster -> watchCertificate(
-                                cluster, () -> new TlsStores.Ends(Instant.EPOCH, Instant.EPOCH, List.of()))));
+                }));
     }
 
     @ParameterizedTest
@@ -194,19 +173,5 @@ class LastingFailureTest {
         if (node.disk.storage().failure().isEmpty()) {
             node.disk.failForces();
         }
-    }
-
-    private static void unloadable(MeteredCluster cluster, boolean isNoexec, int mostAttempts) {
-        UnloadableLibrary library = new UnloadableLibrary(isNoexec, cluster.primary.machine);
-        cluster.whileFailing(1_000, () -> {
-            library.run();
-            assertThat(library.attempts()).as("unpacked libraries").isBetween(1L, (long) mostAttempts);
-        });
-    }
-
-    private static void watchCertificate(MeteredCluster cluster, Supplier<TlsStores.Ends> keyStore) {
-        CertificateWatch watch = new CertificateWatch(
-                keyStore, Optional.empty(), () -> Instant.ofEpochMilli(cluster.primary.machine.wallClockMs()));
-        cluster.whileFailing(CertificateWatch.PERIOD_MS, watch::check);
     }
 }

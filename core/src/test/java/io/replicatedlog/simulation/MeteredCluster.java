@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.consumers.ConsumerLog;
+import io.replicatedlog.consumers.ConsumerSurvey;
 import io.replicatedlog.consumers.SampleSurvey;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.ReplicatedLogException;
@@ -88,7 +89,7 @@ final class MeteredCluster implements AutoCloseable {
         assertEveryNodeHasANewEntry();
         whileFailing(APPEND_PERIOD_MS, this::append);
         primary.machine.every(
-                SampleSurvey.PERIOD_MS,
+                ConsumerSurvey.PERIOD_MS,
                 new SampleSurvey(
                         new ConsumerLog(
                                 primary.process().shown(), primary.process().streams()),

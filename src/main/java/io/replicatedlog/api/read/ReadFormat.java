@@ -129,23 +129,17 @@ enum ReadFormat {
             text.flush();
             return;
         }
-        text.write(this == PAGE ? "{\"entries\":[" : "{\"messages\":[");
+        if (this == PAGE) {
+            EntryJson.writePage(excerpt, asJson, text);
+            return;
+        }
+        text.write("{\"messages\":[");
         String[] separator = {""};
         long next = excerpt.read(entry -> {
-            text.append(separator[0])
-                    .append(this == PAGE ? EntryJson.of(entry, asJson) : EntryJson.quoted(entry.message()));
+            text.append(separator[0]).append(EntryJson.quoted(entry.message()));
             separator[0] = ",";
         });
         text.write(this == MESSAGES ? "]" : "],\"next\":" + next);
-        if (this == PAGE) {
-            EntrySource source = excerpt.source();
-            text.write(",\"start\":" + excerpt.log().start());
-            if (!source.isOneStream()) {
-                text.write(",\"end\":" + (source.hasGaps() ? source.end() : excerpt.end()));
-            }
-            text.write(",\"committed\":" + excerpt.committed() + (excerpt.isTrimmed() ? ",\"trimmed\":true" : ""));
-            text.write(excerpt.lacksErased() ? ",\"erased\":true" : "");
-        }
         text.append('}').flush();
     }
 

@@ -2,7 +2,7 @@ package io.replicatedlog.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.simulation.Kind;
+import io.replicatedlog.ProjectRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A fault in a copy of the product's source. The files below {@code src/test/resources/mutants} list the mutants, with
+ * A fault in a copy of the product's source. The files below a module's {@code test/resources/mutants} list the mutants, with
  * an empty line between two of them:
  *
  * <pre>
@@ -37,20 +37,19 @@ import java.util.stream.Stream;
  * @param hint the seed to try first; an outdated one only costs time
  * @param test a directed test that fails with a fault which few seeds show
  */
-record Mutant(
-        Path list, String title, Kind kind, int hint, Optional<String> test, Map<Path, List<List<String>>> changes) {
+public record Mutant(
+        Path list, String title, String kind, int hint, Optional<String> test, Map<Path, List<List<String>>> changes) {
 
-    private static final Path FAULTS = Path.of("src/test/resources/mutants");
-    private static final List<Path> SOURCES = List.of(
-            Path.of("src/main/java/io/replicatedlog"),
-            Path.of("store/src/main/java/io/replicatedlog"),
-            Path.of("common/src/main/java/io/replicatedlog"));
+    private static final List<Path> SOURCES = Stream.of("core/src", "src", "store/src", "common/src")
+            .map(module -> ProjectRoot.resolve(module + "/main/java/io/replicatedlog"))
+            .toList();
     private static final String HINT = ", try seed ";
     private static final String TEST = "test ";
 
-    static Stream<Mutant> all() throws IOException {
+    /** @param folder below the root of the project */
+    public static Stream<Mutant> in(String folder) throws IOException {
         List<Mutant> all = new ArrayList<>();
-        try (Stream<Path> files = Files.list(FAULTS)) {
+        try (Stream<Path> files = Files.list(ProjectRoot.resolve(folder))) {
             for (Path file : files.sorted().toList()) {
                 for (String fault : Files.readString(file).strip().split("\n\n")) {
                     all.add(parse(file, fault.lines().toList()));
@@ -78,7 +77,7 @@ record Mutant(
             }
         }
         int hint = kind.length > 1 ? Integer.parseInt(kind[1]) : 0;
-        return new Mutant(list, lines.get(0), Kind.valueOf(kind[0]), hint, test, changes);
+        return new Mutant(list, lines.get(0), kind[0], hint, test, changes);
     }
 
     private static Path source(String name) {
@@ -90,14 +89,14 @@ record Mutant(
     }
 
     /** Replaces the hint in the file that lists this mutant. */
-    void writeHint(int seed) throws IOException {
+    public void writeHint(int seed) throws IOException {
         List<String> lines = Files.readAllLines(list);
         lines.set(lines.indexOf(title) + 1, kind + (seed == 0 ? "" : HINT + seed));
         Files.writeString(list, String.join("\n", lines) + "\n");
     }
 
     /** Writes the changed sources into a directory. */
-    List<Path> plant(Path directory) throws IOException {
+    public List<Path> plant(Path directory) throws IOException {
         List<Path> planted = new ArrayList<>();
         for (Map.Entry<Path, List<List<String>>> file : changes.entrySet()) {
             String source = Files.readString(file.getKey());

@@ -3,12 +3,9 @@ package io.replicatedlog.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
-import io.replicatedlog.simulation.Kind;
-import io.replicatedlog.simulation.Simulation;
+import io.replicatedlog.ProjectRoot;
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -17,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import javax.tools.ToolProvider;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
@@ -31,7 +27,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * A second copy of the project's classes in this process, with some source files replaced. The libraries are shared, so
  * they are loaded and optimized only once.
  */
-final class ProductCopy extends URLClassLoader {
+public final class ProductCopy extends URLClassLoader {
 
     private static final String PROJECT = "io.replicatedlog.";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -40,7 +36,7 @@ final class ProductCopy extends URLClassLoader {
     private static final Object TESTS = new Object();
 
     /** Mutants also name tests of the store, which are not on the class path. */
-    private static final Path STORE_TESTS = Path.of("store/src/test/java");
+    private static final Path STORE_TESTS = ProjectRoot.resolve("store/src/test/java");
 
     private final Path directory;
 
@@ -53,7 +49,7 @@ final class ProductCopy extends URLClassLoader {
      * @param changed source files that replace those of the project; only these are compiled
      * @param directory receives their classes
      */
-    static ProductCopy with(List<Path> changed, Path directory) throws IOException {
+    public static ProductCopy with(List<Path> changed, Path directory) throws IOException {
         if (!changed.isEmpty()) {
             compile(changed, directory);
         }
@@ -87,22 +83,6 @@ final class ProductCopy extends URLClassLoader {
         }
         Class<?> loaded = findLoadedClass(name);
         return loaded == null ? findClass(name) : loaded;
-    }
-
-    /** Runs the simulation up to its first violation, and returns that. */
-    Optional<Throwable> simulate(Kind kind, long seed) throws ReflectiveOperationException {
-        Class<?> kinds = loadClass(Kind.class.getName());
-        Method run = loadClass(Simulation.class.getName()).getDeclaredMethod("run", kinds, Random.class);
-        run.setAccessible(true);
-        try {
-            run.invoke(null, kinds.getEnumConstants()[kind.ordinal()], new Random(seed));
-            return Optional.empty();
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof RuntimeException || e.getCause() instanceof AssertionError) {
-                return Optional.of(e.getCause());
-            }
-            throw e;
-        }
     }
 
     /**

@@ -1,32 +1,31 @@
 package io.replicatedlog.erasure;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.access.Permit;
-import io.replicatedlog.api.read.ReadFormat;
-import io.replicatedlog.api.read.ReadParameters;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.EntryJson;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.storage.BackupStream;
-import jakarta.ws.rs.core.StreamingOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Answers the reads and the backups of commands from a single node in this process, without the platform. */
 public final class ReadServer implements AutoCloseable {
@@ -84,15 +83,31 @@ public final class ReadServer implements AutoCloseable {
                             log.end())
                     .write(out);
         } else {
-            ReadParameters given = new ReadParameters(
-                    query.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.of(query.get(name)))));
-            EntrySource source = given.shown(source(node, path, query.get("prefix")));
+            assertThat(query.keySet())
+                    .isSubsetOf("none", "from", "limit", "limitBytes", "level", "prefix", "erased", "erasures");
+            EntrySource source = source(node, path, query.get("prefix"));
+            source = query.containsKey("erased") ? source.withErased() : source;
+            source = query.containsKey("erasures") ? source.withErasures() : source;
+            ReadRequest request = new ReadRequest(
+                    from(query.get("from")),
+                    Long.parseLong(query.getOrDefault("limit", "1000")),
+                    true,
+                    0,
+                    TimeRange.ALL,
+                    query.containsKey("limitBytes") ? Long.parseLong(query.get("limitBytes")) : ReadRequest.PAGE_BYTES);
             Excerpt excerpt = node.logReads()
-                    .read(source, given.request(source, ReadFormat.PAGE, 0, Permit.OPEN), Runnable::run, wait -> {})
+                    .read(source, request, Runnable::run, wait -> {})
                     .toCompletableFuture()
                     .join();
-            ((StreamingOutput) ReadFormat.PAGE.responses(given).apply(excerpt).getEntity()).write(out);
+            EntryJson.writePage(excerpt, false, new OutputStreamWriter(out, UTF_8));
         }
+    }
+
+    private static long from(String given) {
+        if (given == null) {
+            return ReadRequest.START;
+        }
+        return "end".equals(given) ? ReadRequest.END : Long.parseLong(given);
     }
 
     private static EntrySource source(ReplicatedLogNode node, String path, String prefix) {

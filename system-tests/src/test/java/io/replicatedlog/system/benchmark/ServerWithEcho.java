@@ -40,8 +40,8 @@ public final class ServerWithEcho {
 
     private static void addEcho(Path war) {
         String script = """
-        cd target/echo && rm -rf WEB-INF && jar xf "$0" WEB-INF/classes/io
-        javac -proc:none -cp "WEB-INF/classes:$1" -d WEB-INF/classes ../../src/test/java/io/replicatedlog/api/append/EchoResource.java
+        cd target/echo && rm -rf WEB-INF && jar xf "$0" WEB-INF/classes/io WEB-INF/lib/replicated-log-core.jar
+        javac -proc:none -cp "WEB-INF/classes:WEB-INF/lib/*:$1" -d WEB-INF/classes ../../src/test/java/io/replicatedlog/api/append/EchoResource.java
         jar uf "$0" WEB-INF/classes/io/replicatedlog/api/append/EchoResource*.class
         """;
         new Program("bash", "-ec", script, war.toAbsolutePath().toString(), System.getProperty("java.class.path"))

@@ -369,8 +369,8 @@ class ClusterScriptTest {
         Path maven = write("bin/mvn", "#!/bin/sh\nexit 1\n");
         Files.setPosixFilePermissions(maven, fromString("rwxr-xr-x"));
         environment.put("PATH", maven.getParent() + ":" + System.getenv("PATH"));
-        for (String module :
-                List.of(".", "common", "store", "clients/java", "clients/postgres", "clients/cli", "distribution")) {
+        for (String module : List.of(
+                ".", "common", "store", "core", "clients/java", "clients/postgres", "clients/cli", "distribution")) {
             Path source = write(module + "/src/main/Changed.java", "");
             write("target/liberty/wlp/usr/servers/replicated-log/apps/replicated-log.war", "");
             assertThat(source.toFile().setLastModified(System.currentTimeMillis() + 60_000))

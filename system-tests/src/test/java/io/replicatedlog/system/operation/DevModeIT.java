@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DevModeIT {
 
     private static final String SERVER = "src/main/java/io/replicatedlog/api/PlatformProblem.java";
+    private static final String CORE = "core/src/main/java/io/replicatedlog/reading/EntryJson.java";
     private static final String STORE = "store/src/main/java/io/replicatedlog/log/TrimmedException.java";
 
     /** The gate has run all unit tests already, so it gives Enter only one class. Empty for all. */
@@ -53,14 +54,16 @@ class DevModeIT {
             dev.type("");
             dev.awaitOutput("Unit tests for replicated-log finished");
             assertThat(dev.output())
-                    .containsPattern(
-                            "Tests run: " + (ONLY_TEST.isEmpty() ? "\\d{4}" : "[1-9]\\d*") + ", Failures: 0, Errors: 0")
+                    .containsPattern("Tests run: " + (ONLY_TEST.isEmpty() ? "\\d{3,}" : "[1-9]\\d*")
+                            + ", Failures: 0, Errors: 0")
                     .doesNotContain("SimulationTest");
 
             dev.save(SERVER, "No such path", "Saved once");
             awaitReload(dev, missing, "Saved once");
             dev.save(STORE, "super(", "super(\"Saved in the store \" + ");
             awaitReload(dev, () -> node.get("/api/v1/entries?from=0").body(), "Saved in the store");
+            dev.save(CORE, "\"epoch\\\":", "\"savedInTheCore\\\":");
+            awaitReload(dev, () -> node.get("/api/v1/entries/1").body(), "savedInTheCore");
 
             dev.save(SERVER, "\"Saved once", "planted \"Saved once");
             dev.awaitOutput("source compilation had errors");

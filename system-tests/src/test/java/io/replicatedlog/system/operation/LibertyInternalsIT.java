@@ -87,7 +87,7 @@ class LibertyInternalsIT {
         try (FileSystem jar = FileSystems.newFileSystem(copy);
                 FileSystem war = FileSystems.newFileSystem(jar.getPath(SERVER + "apps/replicated-log.war"))) {
             misspell(war.getPath(CLASSES + "threads/ServerPool.class"), "libertyThreadPool");
-            misspell(war.getPath(CLASSES + "protocol/IdleConnections.class"), "httpEngine");
+            misspell(war.getPath(CLASSES + "peers/IdleConnections.class"), "httpEngine");
             misspell(war.getPath(CLASSES + "http/Transfer.class"), "getRequestSocket");
             misspell(jar.getPath("io/replicatedlog/cli/node/ServerCaches.class"), "framework");
             misspell(jar.getPath(SERVER + "launch.sh"), "zip.reaper");

@@ -219,6 +219,7 @@ class OnlyTheJarIT {
                 "--",
                 "src/main",
                 "store/src",
+                "core/src",
                 "common/src",
                 "distribution/src",
                 "clients/java/src",

@@ -3,6 +3,7 @@ package io.replicatedlog.client.consumer;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.ProjectRoot;
 import io.replicatedlog.consumers.PositionChanges;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,9 +54,9 @@ record Mutant(String title, String invariant, Class<?> type, String before, Stri
     }
 
     private void compile(Path classes) throws IOException {
-        String module = type.getPackageName().equals(PACKAGES.get(0)) ? "clients/java/" : "";
+        String module = type.getPackageName().equals(PACKAGES.get(0)) ? "clients/java/" : "core/";
         String file = type.getName().replace('.', '/') + ".java";
-        String source = Files.readString(Path.of(module + "src/main/java", file));
+        String source = Files.readString(ProjectRoot.resolve(module + "src/main/java/" + file));
         Pattern place = Pattern.compile(before.replaceAll("\\s", "")
                 .chars()
                 .mapToObj(character -> Pattern.quote(Character.toString(character)))

@@ -1,0 +1,47 @@
+package io.replicatedlog;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Which packages of the log may use each other, and that the simulation can run a node. */
+class ArchitectureTest {
+
+    private static final JavaClasses CLASSES = CodeRules.product();
+
+    @Test
+    void shouldUseOnlyPackagesBelow() throws IOException {
+        CodeRules.checkPackages(CLASSES, "core/src/main/java", """
+                fatal:
+                runtime:
+                settings:
+                tracing:
+                time: fatal
+                protocol: fatal
+                reading: fatal runtime time
+                idempotency: fatal runtime time
+                streams: fatal reading time
+                heartbeat: fatal protocol runtime time
+                storage: fatal protocol reading runtime settings time
+                secondary: fatal protocol reading storage time
+                primary: fatal heartbeat idempotency protocol reading runtime storage streams time tracing
+                consumers: fatal primary reading runtime streams time
+                retention: fatal primary runtime settings storage time
+                erasure: fatal primary reading retention runtime settings storage streams time
+                election: fatal heartbeat primary protocol reading runtime secondary storage time
+                .: election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings storage streams time tracing
+                """);
+    }
+
+    /** The exceptions are the system's clock, and a wait of less than a millisecond. */
+    @Test
+    void shouldGiveANodeItsClockAndItsRandomness() {
+        CodeRules.checkSimulated(CLASSES, Set.of("ReplicatedLogNode"), Set.of("time.Clock", "primary.BatchDelay"));
+    }
+
+    @Test
+    void shouldFollowTheRulesForEveryClass() {
+        CodeRules.checkEveryClass(CLASSES);
+    }
+}

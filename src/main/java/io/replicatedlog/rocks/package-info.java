@@ -1,0 +1,2 @@
+/** Stores the index of streams in RocksDB. */
+package io.replicatedlog.rocks;

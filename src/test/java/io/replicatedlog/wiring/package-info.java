@@ -1,2 +1,0 @@
-/** Tests of the application's beans inside a managed Liberty. */
-package io.replicatedlog.wiring;
