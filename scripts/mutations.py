@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Runs PIT for ./lab mutations, and lists the mutants that no unit test kills.
 
-The tests of a package may be in several modules, and PIT reports on each module. A mutant counts as killed if any module's tests kill it.
+The tests of a package may be in several modules, and PIT reports on each module.
+A mutant counts as killed if any module's tests kill it.
 """
 import re
 import shutil
@@ -19,6 +20,7 @@ LOG = ROOT / "target" / "mutations.log"
 UNSUITED_TESTS = re.compile(r"/simulation/|(Simulation|Model|Linearizability|Architecture|Monitors)Test\.java$")
 # On a busy machine, a mutant can time out although it changes nothing, so these are counted separately.
 STATES = {"NO_COVERAGE": "not covered", "SURVIVED": "survived", "TIMED_OUT": "timed out", "KILLED": "killed"}
+IDENTITY = ("mutatedClass", "mutatedMethod", "methodDescription", "mutator", "indexes")
 RANKS = list(STATES.values())
 
 
@@ -91,7 +93,7 @@ def results() -> dict[Mutant, str]:
             for found in ElementTree.parse(report).getroot():
                 text = {child.tag: " ".join(child.itertext()) for child in found}
                 package = package_of(text["mutatedClass"]).removeprefix(GROUP + ".")
-                identity = " ".join(text[key] for key in ("mutatedClass", "mutatedMethod", "methodDescription", "mutator", "indexes"))
+                identity = " ".join(text[key] for key in IDENTITY)
                 change = re.sub(r"(\w+/)+", "", text["description"])
                 mutant = Mutant(f"{package}/{text['sourceFile']}", int(text["lineNumber"]), change, identity)
                 state = STATES.get(found.attrib["status"], "killed")  # or the JVM has run out of memory
