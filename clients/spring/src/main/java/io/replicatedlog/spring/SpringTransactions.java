@@ -155,7 +155,8 @@ final class SpringTransactions implements Transactions {
         try {
             Transactions.requireNotAborted(connection);
         } catch (SQLException e) {
-            throw new UnexpectedRollbackException(
+            // Spring skips the rollback after a TransactionException, and JPA then keeps the connection.
+            throw new IllegalStateException(
                     "The transaction cannot commit its events. Let SQL errors propagate, or use a savepoint", e);
         } finally {
             DataSourceUtils.releaseConnection(connection, pool);

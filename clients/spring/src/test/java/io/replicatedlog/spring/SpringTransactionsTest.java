@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.postgres.messaging.Transactions;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,9 +16,12 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.TransactionDefinition;
@@ -103,6 +107,45 @@ class SpringTransactionsTest {
         assertThatThrownBy(() -> own.executeWithoutResult(
                         any -> assertThatThrownBy(this::insert).isInstanceOf(SQLException.class)))
                 .isInstanceOf(UnexpectedRollbackException.class);
+    }
+
+    /** Without the rollback, JPA never returns the connection to its pool. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRollBackATransactionThatFailsTheCheck(boolean isWatched) {
+        List<String> calls = new ArrayList<>();
+        DataSource aborted = aborted(calls);
+        DataSourceTransactionManager manager = new DataSourceTransactionManager(aborted);
+        if (isWatched) {
+            EndedTransactions ended = new EndedTransactions();
+            ended.postProcessBeforeInitialization(manager, "aborted");
+            beans.registerSingleton("ended", ended);
+        }
+        Transactions checked = new SpringTransactions(beans, aborted);
+
+        assertThatThrownBy(
+                        () -> new TransactionTemplate(manager).executeWithoutResult(any -> checked.checkBeforeCommit()))
+                .hasMessageContaining("cannot commit its events");
+
+        assertThat(calls).containsSubsequence("rollback", "close").doesNotContain("commit");
+    }
+
+    /** Its connections refuse statements, as those of PostgreSQL do after an error. */
+    private DataSource aborted(List<String> calls) {
+        return new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection real = super.getConnection();
+                return (Connection) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                            calls.add(method.getName());
+                            if (method.getName().equals("createStatement")) {
+                                throw new SQLException("current transaction is aborted", "25P02");
+                            }
+                            return method.invoke(real, arguments);
+                        });
+            }
+        };
     }
 
     @Test
