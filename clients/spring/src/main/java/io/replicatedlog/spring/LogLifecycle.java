@@ -33,6 +33,9 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
     private volatile Optional<Running> running = Optional.empty();
     private boolean isPaused;
 
+    /** Outlasts a stop, because a counter must not fall. */
+    private volatile Optional<LogClient> counted = Optional.empty();
+
     private record Running(LogClient log, ServiceJobs jobs) {}
 
     LogLifecycle(
@@ -61,6 +64,7 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
             settings.group("consumer").refuseUnknown();
         }
         isPaused = false;
+        counted = Optional.of(log);
         running = Optional.of(new Running(log, jobs));
         try {
             jobs.start(); // creates the tables that the listeners use
@@ -128,8 +132,8 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
     }
 
     long rejectedEvents() {
-        return running.stream()
-                .flatMap(parts -> parts.log().rejectedEvents().values().stream())
+        return counted.stream()
+                .flatMap(log -> log.rejectedEvents().values().stream())
                 .reduce(0L, Long::sum);
     }
 
