@@ -26,7 +26,7 @@ final class JtaTransactions implements Transactions {
                     + " or jdbc and jndi. On Quarkus, add quarkus-jdbc-postgresql";
 
     private static final String AFTER_COMMIT =
-            " If this code runs after a commit, move it to BEFORE_COMPLETION, or use REQUIRES_NEW";
+            " If this code runs after a commit, move it to BEFORE_COMPLETION, or use REQUIRES_NEW on another bean";
 
     private final DataSource pool;
     private final TransactionSynchronizationRegistry registry;
