@@ -63,7 +63,7 @@ class DevModeIT {
             dev.save(STORE, "super(", "super(\"Saved in the store \" + ");
             awaitReload(dev, () -> node.get("/api/v1/entries?from=0").body(), "Saved in the store");
             dev.save(CORE, "\"epoch\\\":", "\"savedInTheCore\\\":");
-            awaitReload(dev, () -> node.get("/api/v1/entries/1").body(), "savedInTheCore");
+            awaitReload(dev, () -> node.get("/api/v1/entries?from=1").body(), "savedInTheCore");
 
             dev.save(SERVER, "\"Saved once", "planted \"Saved once");
             dev.awaitOutput("source compilation had errors");

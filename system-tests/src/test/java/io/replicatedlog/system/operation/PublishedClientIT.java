@@ -80,6 +80,7 @@ class PublishedClientIT {
         Path list = elsewhere.resolve("libraries");
         Recipe.output(new ProcessBuilder(
                 "mvn",
+                "-Dquick", // without the modules that only the client's tests need
                 "-B",
                 "-f",
                 "clients/java/pom.xml",
