@@ -239,7 +239,7 @@
   </build>
 
   <profiles>
-    <!-- Dev mode skips the shop, but Maven still resolves the shop's dependency on the connector. -->
+    <!-- Dev mode skips the shop and the system tests, but Maven still resolves their dependencies on the connector and the JUnit extension. -->
     <profile>
       <id>connector</id>
       <activation>
@@ -251,6 +251,19 @@
         <dependency>
           <groupId>io.replicatedlog</groupId>
           <artifactId>replicated-log-connector</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-junit</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
           <type>pom</type>
