@@ -9,11 +9,13 @@ import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
 import io.replicatedlog.system.fixture.Tokens;
+import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -142,7 +144,7 @@ class TokensIT {
     @Test
     void shouldEndWaitsAndEventStreamsWhenTheirTokenExpires() {
         LogClient reader =
-                stranger(nodes.get(1)).with(cluster.tokens.of("log-reader", Tokens.ISSUER, Duration.ofSeconds(5)));
+                stranger(nodes.get(1)).with(cluster.tokens.of("log-reader", Tokens.ISSUER, Duration.ofSeconds(8)));
         HttpRequest follow = reader.request("/api/v1/streams/quiet")
                 .header("Accept", "text/event-stream")
                 .build();
@@ -151,10 +153,12 @@ class TokensIT {
         CompletableFuture<Answer> waits = reader.sendAsync(
                 reader.request("/api/v1/streams/quiet?waitMs=60000").build());
 
-        assertThat(List.of(events, waits))
-                .allSatisfy(ended -> assertThat(ended)
-                        .succeedsWithin(Duration.ofSeconds(25))
-                        .matches(answer -> answer.status() == 200));
+        assertThat(waits).succeedsWithin(Duration.ofSeconds(25)).matches(answer -> answer.status() == 200);
+        assertThat(events)
+                .as("broken off")
+                .failsWithin(Duration.ofSeconds(25))
+                .withThrowableOfType(ExecutionException.class)
+                .withCauseInstanceOf(IOException.class);
         assertThat(reader.send(follow).status())
                 .as("within the tolerance for clocks")
                 .isEqualTo(401);
