@@ -28,6 +28,7 @@ import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.ReplicationProgress;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogReads;
@@ -46,6 +47,7 @@ import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfig.Failover;
 import io.replicatedlog.settings.StreamRules;
+import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.IndexLimits;
@@ -161,6 +163,11 @@ public final class ReplicatedLogNode {
             return log;
         }
 
+        /** The log as the primary writes it. */
+        default Log led(Log log) {
+            return log;
+        }
+
         /** The identity as votes and elections change it. */
         default IdentityStore voted(IdentityStore identity) {
             return identity;
@@ -240,7 +247,7 @@ public final class ReplicatedLogNode {
 
         pending = new PendingAppends(
                 List.of(), storage.committed(), runtime.threads().answers());
-        primaryLog = newPrimaryLog(stores.led(storage.identity()));
+        primaryLog = newPrimaryLog(stores.led(log), stores.led(storage.identity()));
 
         heartbeats = new Heartbeats(
                 connections::heartbeat,
@@ -370,6 +377,11 @@ public final class ReplicatedLogNode {
                     }
 
                     @Override
+                    public Optional<NodeTimes> times(int storeMs) {
+                        return Optional.of(leadership().reachability().times(storeMs));
+                    }
+
+                    @Override
                     public boolean offersToReplace(Epoch epoch) {
                         return leadership().reachability().offersToReplace(epoch);
                     }
@@ -380,9 +392,9 @@ public final class ReplicatedLogNode {
                 config.recordVersion());
     }
 
-    private PrimaryLog newPrimaryLog(IdentityStore identity) {
+    private PrimaryLog newPrimaryLog(Log log, IdentityStore identity) {
         return new PrimaryLog(
-                storage.log(),
+                log,
                 identity,
                 pending,
                 new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
@@ -444,6 +456,7 @@ public final class ReplicatedLogNode {
                     public void forced(long entries, long nanos) {
                         moved();
                         replication.forced();
+                        replication.speeds().noteOwn(SlowNode.Cause.DISK, nanos / 1_000_000);
                         listener.forced(entries, nanos);
                     }
 
@@ -464,6 +477,7 @@ public final class ReplicatedLogNode {
                         config.forbidsEmptyLog(),
                         config.failover() == Failover.NONE,
                         config.failover() == Failover.AUTOMATIC,
+                        config.replacesSlowPrimary(),
                         config.electionTimeoutMs(),
                         bounds.maxBatchBytes()),
                 new Leadership.Parts(

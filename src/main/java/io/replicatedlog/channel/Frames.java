@@ -2,6 +2,7 @@ package io.replicatedlog.channel;
 
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.Acknowledgement;
+import io.replicatedlog.protocol.NodeTimes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ import java.util.UUID;
  * 40  int64   counter of the members' version
  * 48  uint8   1 if the node offers to lead
  * 49  uint8   version of records
+ * 50  int32   storeMs, fsyncMs, pauseMs and peersMs of {@link NodeTimes}; releases up to 0.9.0 end before them
  * </pre>
  */
 public final class Frames {
@@ -33,6 +35,7 @@ public final class Frames {
     static final int MAX_BYTES = 64 * 1024;
 
     private static final int ACKNOWLEDGEMENT_BYTES = 50;
+    private static final int TIMES_BYTES = 4 * Integer.BYTES;
     private static final Members.Version WITHOUT_MEMBERS = new Members.Version(-1, 0);
 
     private Frames() {}
@@ -65,7 +68,8 @@ public final class Frames {
 
     static byte[] of(Acknowledgement answer) {
         Members.Version members = answer.members().orElse(WITHOUT_MEMBERS);
-        return ByteBuffer.allocate(ACKNOWLEDGEMENT_BYTES)
+        ByteBuffer frame = ByteBuffer.allocate(
+                        ACKNOWLEDGEMENT_BYTES + (answer.times().isPresent() ? TIMES_BYTES : 0))
                 .putLong(answer.node().getMostSignificantBits())
                 .putLong(answer.node().getLeastSignificantBits())
                 .putLong(answer.end())
@@ -73,8 +77,13 @@ public final class Frames {
                 .putLong(members.epoch())
                 .putLong(members.counter())
                 .put((byte) (answer.offersToLead() ? 1 : 0))
-                .put((byte) answer.recordVersion())
-                .array();
+                .put((byte) answer.recordVersion());
+        answer.times()
+                .ifPresent(times -> frame.putInt(times.storeMs())
+                        .putInt(times.fsyncMs())
+                        .putInt(times.pauseMs())
+                        .putInt(times.peersMs()));
+        return frame.array();
     }
 
     static Acknowledgement acknowledgement(byte[] frame) throws IOException {
@@ -88,6 +97,9 @@ public final class Frames {
                 in.getLong(),
                 Optional.of(new Members.Version(in.getLong(), in.getLong())).filter(version -> version.epoch() >= 0),
                 in.get() == 1,
-                Byte.toUnsignedInt(in.get()));
+                Byte.toUnsignedInt(in.get()),
+                in.remaining() < TIMES_BYTES
+                        ? Optional.empty()
+                        : Optional.of(new NodeTimes(in.getInt(), in.getInt(), in.getInt(), in.getInt())));
     }
 }

@@ -118,6 +118,7 @@ public final class Leadership implements Replica.Listener {
      * @param isFixed whether only the node that creates the log can be the primary: nodes that forget their votes must
      *     not vote
      * @param isAutomatic whether every node starts elections by itself; else only the one that may create a log
+     * @param replacesSlowPrimary whether {@link SlowPrimary} may transfer the leadership, if elections are automatic
      * @param timeoutMs the election time-out
      * @param maxFetchBytes the largest fetch of a log, in bytes
      */
@@ -128,6 +129,7 @@ public final class Leadership implements Replica.Listener {
             boolean forbidsEmptyLog,
             boolean isFixed,
             boolean isAutomatic,
+            boolean replacesSlowPrimary,
             long timeoutMs,
             int maxFetchBytes) {}
 
@@ -201,7 +203,7 @@ public final class Leadership implements Replica.Listener {
             membership.showSecondary("no heartbeat from a primary yet");
         }
         membership.logExclusion();
-        environment.scheduler().every(rules.tickMs(), this::tick);
+        environment.scheduler().every(rules.tickMs(), () -> reachability.timing(rules.tickMs(), this::tick));
         tick(); // a single node becomes the primary before its first request
     }
 
@@ -665,6 +667,7 @@ public final class Leadership implements Replica.Listener {
      * @throws ReplicationRefusedException if this node does not follow that epoch, is unhealthy, or is not a member
      */
     public void startElection(Optional<Epoch> over) {
+        over.ifPresent(any -> reachability.transferRequested());
         run(rules.electionRequested(
                 over, parts.identity().load(), parts.livenessFailure().get().isEmpty()));
     }
@@ -809,7 +812,7 @@ public final class Leadership implements Replica.Listener {
         return membership;
     }
 
-    /** Detects a primary that cannot be called. The node starts it. */
+    /** Replaces a primary that cannot be called, or is slow. The node starts it. */
     public Reachability reachability() {
         return reachability;
     }

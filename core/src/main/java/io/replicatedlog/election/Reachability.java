@@ -9,10 +9,14 @@ import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.NodeTimes;
+import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.speed.SlowNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
 
@@ -27,6 +31,8 @@ import java.util.logging.Logger;
  *   <li>A primary with the offers of a majority transfers its leadership to one of those members.
  * </ol>
  *
+ * <p>The same checks replace a primary that is slow: {@link SlowPrimary} decides that, from the {@link NodeTimes} of the secondaries.
+ *
  * <p>Thread-safe: one check runs at a time, and schedules the next one. Other threads read the volatile fields.
  */
 public final class Reachability {
@@ -40,12 +46,19 @@ public final class Reachability {
     private final Leadership.Settings settings;
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
+    private final SlowPrimary slowPrimary;
+    private final PeerTrips peerTrips;
 
     /** The calls to the primary that have failed in a row; empty after an answer. */
     private volatile Optional<Failures> failures = Optional.empty();
 
     /** The epoch whose primary this node offers to replace; empty if there is none. */
     private volatile Optional<Epoch> offer = Optional.empty();
+
+    /** How late the last tick of the election timer was, and when it ended. */
+    private volatile int pauseMs;
+
+    private volatile OptionalLong tickEndedMs = OptionalLong.empty();
 
     private record Failures(Epoch epoch, int count) {}
 
@@ -58,6 +71,8 @@ public final class Reachability {
         this.settings = settings;
         this.parts = parts;
         this.environment = environment;
+        slowPrimary = new SlowPrimary(settings, parts, environment.clock());
+        peerTrips = new PeerTrips(settings.self(), environment.clock(), this::ping);
     }
 
     /** Starts the checks; called once. */
@@ -77,6 +92,28 @@ public final class Reachability {
     /** Returns whether this node offers to replace the primary of an epoch. */
     public boolean offersToReplace(Epoch epoch) {
         return offer.filter(epoch::equals).isPresent();
+    }
+
+    /** What this secondary reports about itself with an acknowledgement. */
+    public NodeTimes times(int storeMs) {
+        return new NodeTimes(storeMs, (int) parts.replica().fsyncMs(), pauseMs, peerTrips.majorityMs());
+    }
+
+    /** Runs a periodic task, and notes how late it is. */
+    void timing(long periodMs, Runnable tick) {
+        tickEndedMs.ifPresent(
+                endedMs -> pauseMs = (int) Math.max(0, environment.clock().nowMs() - endedMs - periodMs));
+        parts.replication().speeds().noteOwn(SlowNode.Cause.PROCESS, pauseMs);
+        try {
+            tick.run();
+        } finally {
+            tickEndedMs = OptionalLong.of(environment.clock().nowMs());
+        }
+    }
+
+    /** A primary has asked this node to take over. */
+    void transferRequested() {
+        slowPrimary.requested();
     }
 
     private void scheduleCheck() {
@@ -102,9 +139,16 @@ public final class Reachability {
             return forget(); // without heartbeats, the election timer decides
         }
         if (primary.get().equals(settings.self())) {
-            return transferIfUnreachable(own.members().get());
+            return transferIfNeeded(own.currentEpoch().get(), own.members().get());
         }
-        return call(primary.get()).thenCompose(why -> why.isEmpty() ? forget() : failed(own, primary.get(), why.get()));
+        long startMs = environment.clock().nowMs();
+        return call(primary.get())
+                .thenCompose(why -> why.isPresent()
+                        ? failed(own, primary.get(), why.get())
+                        : forget().thenCompose(any -> peerTrips.afterCall(
+                                primary.get(),
+                                environment.clock().nowMs() - startMs,
+                                own.members().get())));
     }
 
     private CompletableFuture<Void> forget() {
@@ -138,28 +182,44 @@ public final class Reachability {
 
     /** @return the reason why the member cannot be called; empty if it has granted or refused the pre-vote */
     private CompletableFuture<Optional<String>> call(Member member) {
-        return Failure.staged(() -> parts.peers()
-                        .apply(member)
-                        .requestPreVote(leadership.membership().introduction()))
+        return call(member, leadership.membership().introduction());
+    }
+
+    /** A member would probe the primary before it answered a pre-vote. It rejects a keepalive for epoch 0 at once, without any effect. */
+    private CompletableFuture<Boolean> ping(Member member) {
+        return call(member, leadership.membership().introduction().asKeepalive(0))
+                .thenApply(Optional::isEmpty);
+    }
+
+    private CompletableFuture<Optional<String>> call(Member member, PreVoteRequest request) {
+        return Failure.staged(() -> parts.peers().apply(member).requestPreVote(request))
                 .handle((position, failure) -> Optional.ofNullable(Failure.unwrap(failure))
                         .filter(cause -> !(cause instanceof ReplicationRefusedException))
                         .map(Failure::describe))
                 .toCompletableFuture();
     }
 
-    private CompletableFuture<Void> transferIfUnreachable(Members members) {
-        List<Member> offers = parts.replication().offersToLead();
-        boolean isTransferring = parts.readOnlyMode().isFor(Cause.TRANSFER);
-        if (!settings.isAutomatic() || isTransferring || offers.size() < majority(members)) {
+    private CompletableFuture<Void> transferIfNeeded(Epoch epoch, Members members) {
+        if (!settings.isAutomatic() || parts.readOnlyMode().isFor(Cause.TRANSFER)) {
             return forget();
+        }
+        return successorIfUnreachable(members)
+                .or(() -> slowPrimary.successor(epoch, members.list()))
+                .map(next -> leadership
+                        .transferLeadership(next)
+                        .thenCompose(isDone -> forget())
+                        .toCompletableFuture())
+                .orElseGet(this::forget);
+    }
+
+    private Optional<Member> successorIfUnreachable(Members members) {
+        List<Member> offers = parts.replication().offersToLead();
+        if (offers.size() < majority(members)) {
+            return Optional.empty();
         }
         LOG.warning("A majority of the members cannot call this node: " + offers
                 + ". Check its port, its certificate and the network");
-        Member next = offers.get(environment.random().nextInt(offers.size()));
-        return leadership
-                .transferLeadership(next)
-                .thenCompose(isDone -> forget())
-                .toCompletableFuture();
+        return Optional.of(offers.get(environment.random().nextInt(offers.size())));
     }
 
     private static int majority(Members members) {

@@ -12,10 +12,13 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.speed.NodeSpeeds;
+import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.time.Instant;
@@ -61,6 +64,7 @@ public final class Replication implements SecondaryReplicator.Listener {
     private volatile Map<Member, SecondaryReplicator> replicators = Map.of();
 
     private final CommitNotices notices;
+    private final NodeSpeeds speeds;
     private final Map<Member, Instant> unhealthySince = new ConcurrentHashMap<>();
     private final AtomicLong committedNotedMs;
 
@@ -114,6 +118,7 @@ public final class Replication implements SecondaryReplicator.Listener {
         this.log = log;
         this.factory = factory;
         this.node = node;
+        this.speeds = new NodeSpeeds(node.self(), node.clock());
         this.notices = new CommitNotices(
                 log::committed,
                 node.clock(),
@@ -160,6 +165,7 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     private void restartReplicators(Members members) {
+        speeds.reset();
         sendTo(members.receivers(node.self()));
         node.moved().run();
         replicators.values().forEach(SecondaryReplicator::reset);
@@ -270,6 +276,28 @@ public final class Replication implements SecondaryReplicator.Listener {
     /** The primary has forced entries, which may have committed them. */
     public void forced() {
         notices.check();
+    }
+
+    @Override
+    public void timed(Member member, long callMs, boolean hadEntries, NodeTimes reported) {
+        speeds.noteCall(member, callMs, hadEntries, reported);
+    }
+
+    @Override
+    public void timedOut(Member member, long callMs) {
+        if (node.heartbeats().health(member) == Health.HEALTHY) {
+            speeds.noteTimeout(member, callMs);
+        }
+    }
+
+    /** The measurements of the present epoch. */
+    public NodeSpeeds speeds() {
+        return speeds;
+    }
+
+    /** The members that stay far slower than the others, this node included; empty unless it is the primary. */
+    public List<SlowNode> slowNodes() {
+        return speeds.slowNodes(members());
     }
 
     @Override

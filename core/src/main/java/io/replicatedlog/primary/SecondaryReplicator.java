@@ -13,6 +13,7 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.MismatchException;
+import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReplicationRefusedException;
@@ -90,6 +91,11 @@ public final class SecondaryReplicator {
 
         /** The secondary follows the epoch and has answered, possibly without new entries. */
         void acknowledged(Member member);
+
+        /** A call has been acknowledged with the secondary's own times. */
+        default void timed(Member member, long callMs, boolean hadEntries, NodeTimes reported) {}
+
+        default void timedOut(Member member, long callMs) {}
 
         /** A call has ended well, and the next one has started if it was due. */
         default void callEnded(SecondaryReplicator replicator) {}
@@ -277,8 +283,17 @@ public final class SecondaryReplicator {
                         .inReplicationSpan(
                                 log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))
                 .whenComplete(checked((acknowledgement, failure) -> {
+                    long tookNs = services.clock().nanoTime() - startNs;
                     if (failure == null && count > 0) {
-                        meters.acknowledged(count, services.clock().nanoTime() - startNs);
+                        meters.acknowledged(count, tookNs);
+                    }
+                    if (failure == null) {
+                        acknowledgement
+                                .times()
+                                .ifPresent(times ->
+                                        services.listener().timed(member, tookNs / 1_000_000, count > 0, times));
+                    } else if (Failure.isTimeout(Failure.unwrap(failure))) {
+                        services.listener().timedOut(member, tookNs / 1_000_000);
                     }
                     ended(call, batch, round, acknowledgement, failure);
                 }));

@@ -14,9 +14,27 @@ import java.util.UUID;
  * @param members the version of the stored list of members; empty if the batch carried none
  * @param offersToLead whether the node cannot call the primary, but can call a majority
  * @param recordVersion the highest version of records that the node agrees to
+ * @param times empty from an earlier release
  */
 public record Acknowledgement(
-        UUID node, long end, long refill, Optional<Members.Version> members, boolean offersToLead, int recordVersion) {
+        UUID node,
+        long end,
+        long refill,
+        Optional<Members.Version> members,
+        boolean offersToLead,
+        int recordVersion,
+        Optional<NodeTimes> times) {
+
+    /** An answer without times. */
+    public Acknowledgement(
+            UUID node,
+            long end,
+            long refill,
+            Optional<Members.Version> members,
+            boolean offersToLead,
+            int recordVersion) {
+        this(node, end, refill, members, offersToLead, recordVersion, Optional.empty());
+    }
 
     /** The answer of a node that has no trouble to call the primary. */
     public Acknowledgement(UUID node, long end, long refill, Optional<Members.Version> members) {
@@ -35,6 +53,10 @@ public record Acknowledgement(
 
     /** The same answer, with what the node says about itself. */
     public Acknowledgement with(boolean offers, int agreedVersion) {
-        return new Acknowledgement(node, end, refill, members, offers, agreedVersion);
+        return new Acknowledgement(node, end, refill, members, offers, agreedVersion, times);
+    }
+
+    public Acknowledgement with(Optional<NodeTimes> measured) {
+        return new Acknowledgement(node, end, refill, members, offersToLead, recordVersion, measured);
     }
 }

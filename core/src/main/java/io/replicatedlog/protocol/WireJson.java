@@ -45,7 +45,13 @@ public final class WireJson {
                 .members()
                 .map(version -> ",\"members\":\"" + version + "\"")
                 .orElse("");
+        String times = acknowledgement
+                .times()
+                .map(own -> ",\"storeMs\":" + own.storeMs() + ",\"fsyncMs\":" + own.fsyncMs() + ",\"pauseMs\":"
+                        + own.pauseMs() + ",\"peersMs\":" + own.peersMs())
+                .orElse("");
         return "{\"end\":" + acknowledgement.end() + ",\"node\":\"" + acknowledgement.node() + "\"" + refill + members
+                + times
                 + (acknowledgement.recordVersion() > 1 ? ",\"recordVersion\":" + acknowledgement.recordVersion() : "")
                 + (acknowledgement.offersToLead() ? ",\"offersToLead\":true}" : "}");
     }
@@ -57,7 +63,14 @@ public final class WireJson {
                 json.containsKey("refill") ? number(json, "refill") : 0,
                 parsed(json, Members.Version::parse),
                 json.getBoolean("offersToLead", false),
-                json.getInt("recordVersion", 1));
+                json.getInt("recordVersion", 1),
+                json.containsKey("storeMs")
+                        ? Optional.of(new NodeTimes(
+                                json.getInt("storeMs", 0),
+                                json.getInt("fsyncMs", 0),
+                                json.getInt("pauseMs", 0),
+                                json.getInt("peersMs", NodeTimes.UNKNOWN)))
+                        : Optional.empty());
     }
 
     public static JsonObject write(LogPosition position) {

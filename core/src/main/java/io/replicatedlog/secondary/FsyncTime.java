@@ -19,7 +19,7 @@ final class FsyncTime {
 
     /** Forces the log. A force that has nothing to write says nothing about the disk. */
     void force(Log log, boolean hasEntries) {
-        if (!hasEntries) {
+        if (!hasEntries || log.durable() >= log.end()) {
             log.force();
             return;
         }

@@ -18,6 +18,7 @@ import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.MismatchException;
+import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
@@ -133,6 +134,11 @@ public final class Replica {
         /** Readers may see more entries. Called without the monitor. */
         default void moved() {}
 
+        /** The times for an acknowledgement. Called without the monitor. */
+        default Optional<NodeTimes> times(int storeMs) {
+            return Optional.empty();
+        }
+
         /** Returns whether this node offers to replace the primary of an epoch. Called without the monitor. */
         default boolean offersToReplace(Epoch epoch) {
             return false;
@@ -210,6 +216,7 @@ public final class Replica {
      * @throws StorageException if the entries could not be made durable, or the storage was reopened meanwhile
      */
     public Acknowledgement receive(Batch batch) {
+        long arrivedMs = clock.nowMs();
         Status before = status();
         Acknowledgement acknowledgement;
         try {
@@ -237,7 +244,9 @@ public final class Replica {
             LOG.info("Following primary " + batch.primary() + " in " + batch.currentEpoch() + ", from offset "
                     + before.end() + " on");
         }
-        return acknowledgement.with(listener.offersToReplace(batch.currentEpoch()), recordVersion);
+        return acknowledgement
+                .with(listener.offersToReplace(batch.currentEpoch()), recordVersion)
+                .with(listener.times((int) (clock.nowMs() - arrivedMs)));
     }
 
     /** The steps are those of the receiver of AppendEntries (Ongaro and Ousterhout, 2014, figure 2). */

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
  * @param createsLog whether this node creates the log if no node has one
  * @param forbidsEmptyLog whether a new log must begin with restored entries: {@value #NO_NEW_LOG}
  * @param failover which nodes may become primary
+ * @param replacesSlowPrimary whether a primary that stays far slower than its secondaries transfers its leadership, with automatic failover
  * @param electionTimeoutMs the shortest time without a heartbeat after which this node starts an election, in
  *     milliseconds
  * @param quorum how many nodes must be reachable for appends to be accepted; empty for a majority
@@ -36,6 +37,7 @@ public record NodeConfig(
         boolean createsLog,
         boolean forbidsEmptyLog,
         Failover failover,
+        boolean replacesSlowPrimary,
         int electionTimeoutMs,
         OptionalInt quorum,
         String defaultWriteConcern,

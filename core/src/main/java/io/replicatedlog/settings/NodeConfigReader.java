@@ -101,6 +101,7 @@ public final class NodeConfigReader {
                 createsLog,
                 forbidsEmptyLog(storage),
                 failover(storage),
+                isTrue("replicatedlog.replace-slow-primary", true),
                 electionTimeoutMs,
                 quorum(most),
                 writeConcern(most),

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** A log that forwards every call to another one; tests override single methods. */
-class ForwardingLog implements Log {
+public class ForwardingLog implements Log {
 
     private final Log log;
 
-    ForwardingLog(Log log) {
+    protected ForwardingLog(Log log) {
         this.log = log;
     }
 

@@ -188,6 +188,7 @@ final class SampleNode {
                         false,
                         configured.isFixed(),
                         configured.isAutomatic(),
+                        true,
                         TIMEOUT_MS,
                         1_000_000),
                 parts,

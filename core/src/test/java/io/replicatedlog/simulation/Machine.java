@@ -173,7 +173,7 @@ final class Machine implements Clock, Scheduler, Executor {
     void executeOnDisk(Runnable task) {
         int process = incarnation;
         long delayMs = run.random.nextInt(run.random.nextInt(20) == 0 ? 400 : 20);
-        run.time.after(delayMs + slowDisk.fsyncMs(), () -> executeOnDisk(process, task));
+        run.time.after(delayMs, () -> executeOnDisk(process, task));
     }
 
     @Override

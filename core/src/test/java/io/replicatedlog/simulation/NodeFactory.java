@@ -171,6 +171,11 @@ final class NodeFactory {
             }
 
             @Override
+            public Log led(Log log) {
+                return new SlowLog(log, node);
+            }
+
+            @Override
             public IdentityStore voted(IdentityStore identity) {
                 return new SlowIdentity(identity, node, true) {
                     @Override

@@ -97,6 +97,21 @@ final class PacedCluster {
         }
     }
 
+    /** Adds to the round trip between two nodes. */
+    void separate(Node one, Node other, long roundTripMs) {
+        cluster.wire(one, other).delay(roundTripMs);
+        cluster.wire(other, one).delay(roundTripMs);
+    }
+
+    /** Lets a node run for only 20 ms in every 200, as long as a condition holds. */
+    void starve(Node node, BooleanSupplier lasts) {
+        if (lasts.getAsBoolean()) {
+            node.machine.pause();
+            run.time.after(180, node.machine::resume);
+            run.time.after(200, () -> starve(node, lasts));
+        }
+    }
+
     /** Lets a node start an election, as an operator can. */
     void promote(Node node) {
         node.machine.execute(() -> node.process().leadership().startElection(Optional.empty()));

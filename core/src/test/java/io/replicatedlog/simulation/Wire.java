@@ -32,6 +32,9 @@ final class Wire {
     private boolean losesAnswers;
     private boolean isRefusing;
 
+    /** What each message takes beyond the usual latency. */
+    private long distanceMs;
+
     /** The number of times that the caller has aborted its calls. */
     private int aborts;
 
@@ -72,6 +75,11 @@ final class Wire {
     /** Refuses all connections until further notice, as a firewall may. */
     void refuse() {
         isRefusing = true;
+    }
+
+    /** Makes each round trip this much longer, until further notice. */
+    void delay(long roundTripMs) {
+        distanceMs = roundTripMs / 2;
     }
 
     /** Ends the calls whose requests are still being sent. */
@@ -210,6 +218,6 @@ final class Wire {
             run.count(Fault.DELAY);
             return run.random.nextInt(400);
         }
-        return 1 + run.random.nextInt(20);
+        return distanceMs + 1 + run.random.nextInt(20);
     }
 }

@@ -61,6 +61,11 @@ public final class Holds {
         }
     }
 
+    /** Returns whether a backup is running. */
+    public synchronized boolean isInUse() {
+        return holds.stream().anyMatch(hold -> !hold.isExpired.getAsBoolean());
+    }
+
     /** Holds all entries that are not being trimmed already. */
     public synchronized Hold take(BooleanSupplier isExpired) {
         Hold hold = new Hold(Math.max(log.start(), trimming), isExpired);
