@@ -36,9 +36,6 @@ final class SlowPrimary {
     /** When a primary last asked this node to take over. */
     private long requestedMs = Long.MIN_VALUE / 2;
 
-    /** The committed offset at the previous check. A successor must hold that much. */
-    private long committedBefore;
-
     /** Set from the warning about this node's slowness until its end. */
     private boolean hasWarned;
 
@@ -56,7 +53,7 @@ final class SlowPrimary {
     /**
      * Called periodically on the primary.
      *
-     * @return the member to which the caller must transfer the leadership now
+     * @return the quick member that holds most of the log, to which the caller must transfer the leadership now
      */
     synchronized Optional<Member> successor(Epoch current, List<Member> members) {
         long nowMs = clock.nowMs();
@@ -65,8 +62,6 @@ final class SlowPrimary {
             epochStartMs = nowMs;
             notBeforeMs = nowMs + GRACE_MS;
         }
-        long caughtUp = committedBefore;
-        committedBefore = parts.primaryLog().committed();
         Optional<SlowNode> slow = parts.replication().slowNodes().stream()
                 .filter(node -> node.member().equals(settings.self()))
                 .findFirst();
@@ -89,7 +84,6 @@ final class SlowPrimary {
         NodeSpeeds speeds = parts.replication().speeds();
         Optional<Member> next = members.stream()
                 .filter(parts.replication()::isHealthyFollower)
-                .filter(member -> parts.primaryLog().held(member) >= caughtUp)
                 .filter(member -> speeds.isQuickerThan(slow.get(), member, members))
                 .max(Comparator.comparingLong(parts.primaryLog()::held));
         if (next.isPresent()) {
