@@ -68,6 +68,15 @@ groups:
           summary: "{{ $labels.secondary }} answers no heartbeats"
           description: "Appends continue while a majority is healthy. Check that node: docs/operate/troubleshooting.md#messages-of-nodes"
 
+      # The series exists only while the node is slow. Looking back bridges short gaps, as between bursts of appends.
+      - alert: ReplicatedLogNodeSlow
+        expr: max_over_time(replicatedlog_slow_node[1m]) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.secondary }} is far slower than the other nodes, because of its {{ $labels.cause }}"
+          description: "replicated-log status shows the times: docs/operate/troubleshooting.md#a-slow-node"
+
       - alert: ReplicatedLogOneFailureFromReadOnly
         expr: >-
           replicatedlog_primary == 1

@@ -240,6 +240,22 @@ components:
           type: integer
           format: int32
           description: The highest version of records that this node agrees to; absent for 1
+        storeMs:
+          type: integer
+          format: int32
+          description: The time from the arrival of the batch to this response. This and the next three are absent before 0.10.0
+        fsyncMs:
+          type: integer
+          format: int32
+          description: The duration of this node's last fsync of entries
+        pauseMs:
+          type: integer
+          format: int32
+          description: How late this node's timer last fired
+        peersMs:
+          type: integer
+          format: int32
+          description: This node's round trip to a majority without the primary; -1 if unknown, as while its calls to the primary are quick
 
     Question:
       type: object

@@ -2326,6 +2326,10 @@ components:
         secondaries:
           type: array
           items: { $ref: "#/components/schemas/SecondaryOfPrimary" }
+        slowNodes:
+          type: array
+          items: { $ref: "#/components/schemas/SlowNode" }
+          description: The members that stay far slower than the others, the primary included; absent for none, and before 0.10.0
         caller: { $ref: "#/components/schemas/Caller" }
 
     LeadershipChange:
@@ -2365,6 +2369,29 @@ components:
       type: string
       enum: [learner, member, removed]
       description: A learner is catching up, and does not count as a member yet
+
+    SlowNode:
+      type: object
+      description: A member that stays far slower than a majority of the others
+      required: [url, cause, ms, usualMs]
+      properties:
+        url:
+          type: string
+          format: uri
+        cause:
+          type: string
+          description: "What is slow: its fsyncs (disk), its round trips (network), or its timers (process)"
+          enum: [disk, network, process]
+        ms:
+          type: integer
+          format: int64
+          description: The time that this node has taken for most of the last ten seconds
+          examples: [200]
+        usualMs:
+          type: integer
+          format: int64
+          description: The time in which a majority of the others does the same
+          examples: [2]
 
     SecondaryOfPrimary:
       type: object

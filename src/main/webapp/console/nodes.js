@@ -3,6 +3,9 @@
 import { host, number, time } from './page.js';
 import { missingGuards } from './rules.js';
 
+/** What the times of a slow node measure, by its cause. */
+const SYMPTOMS = { disk: 'fsyncs take ', network: 'round trips take ', process: 'timers are late by ' };
+
 /**
  * The nodes, the primary first: each with a state (good, warn, bad or unknown), and the end of its log if known.
  *
@@ -13,9 +16,15 @@ export function nodesOf(cluster, told = null) {
     const storage = [cluster, told].find((own) => own?.url === node.url)?.storage; // only a node knows its files
     const says = node.says + erasing(storage ?? {});
     const missing = node.url === told?.url ? missingGuards(told, cluster) : [];
-    if (missing.length === 0) return { ...node, says };
-    return { ...node, state: node.state === 'bad' ? 'bad' : 'warn', says: `${says}; lacks guards of this node: ${missing.join(', ')}` };
+    const warnings = ((told ?? cluster).slowNodes ?? []).filter(({ url }) => url === node.url).map(slowness);
+    if (missing.length > 0) warnings.push(`lacks guards of this node: ${missing.join(', ')}`);
+    if (warnings.length === 0) return { ...node, says };
+    return { ...node, state: node.state === 'bad' ? 'bad' : 'warn', says: [says, ...warnings].join('; ') };
   });
+}
+
+function slowness({ cause, ms, usualMs }) {
+  return `slow ${cause}: ${SYMPTOMS[cause] ?? ''}${number.format(ms)} ms, against ${number.format(usualMs)} ms on other nodes`;
 }
 
 function erasing({ pendingErasures = 0, keptFiles = [] }) {

@@ -28,6 +28,7 @@ import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.Acknowledgement;
+import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.VoteRequest;
@@ -77,6 +78,7 @@ class OpenApiTest {
             entry("MemberChange", ClusterDocuments.MemberChangeDocument.class),
             entry("NodeState", MemberNodes.NodeDocument.class),
             entry("SecondaryOfPrimary", ClusterDocuments.SecondaryOfPrimary.class),
+            entry("SlowNode", ClusterDocuments.SlowNodeDocument.class),
             entry("Streams", StreamsResource.ListDocument.class),
             entry("Quorum", ClusterDocuments.QuorumDocument.class),
             entry("Caller", ClusterDocuments.CallerDocument.class),
@@ -266,7 +268,8 @@ class OpenApiTest {
         assertDescribes("ReadIndex", WireJson.write(index), WireJson.write(index));
         assertDescribes(
                 "Acknowledgement",
-                parse(WireJson.write(new Acknowledgement(id, 4, 5, MEMBERS.map(Members::version), true, 2))),
+                parse(WireJson.write(new Acknowledgement(
+                        id, 4, 5, MEMBERS.map(Members::version), true, 2, Optional.of(new NodeTimes(6, 7, 8, 9))))),
                 parse(WireJson.write(new Acknowledgement(id, 4, 0))));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.Acknowledgement;
+import io.replicatedlog.protocol.NodeTimes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +23,8 @@ class FramesTest {
     private static final Acknowledgement FULL =
             new Acknowledgement(new UUID(1, 2), 3, 4, Optional.of(new Members.Version(5, 6)), true, 3);
 
+    private static final Acknowledgement TIMED = FULL.with(Optional.of(new NodeTimes(7, 8, 9, NodeTimes.UNKNOWN)));
+
     /** Nodes of different releases share this format. */
     @Test
     void shouldWriteTheDocumentedBytes() throws IOException {
@@ -33,10 +36,19 @@ class FramesTest {
                 .isEqualTo("00000032" + "%016x".repeat(6).formatted(1, 2, 3, 4, 5, 6) + "0103");
     }
 
+    /** Releases up to 0.9.0 read only the bytes before the times. */
+    @Test
+    void shouldWriteTheTimesLast() {
+        assertThat(HexFormat.of().formatHex(Frames.of(TIMED)))
+                .isEqualTo(HexFormat.of().formatHex(Frames.of(FULL))
+                        + "%08x".repeat(4).formatted(7, 8, 9, -1));
+    }
+
     @Test
     void shouldKeepEveryPartOfAnAcknowledgement() throws IOException {
         for (Acknowledgement answer : new Acknowledgement[] {
             FULL,
+            TIMED,
             new Acknowledgement(new UUID(-1, -2), Long.MAX_VALUE, 0),
             new Acknowledgement(new UUID(1, 2), 0, 0, Optional.of(Members.Version.NONE))
         }) {
@@ -46,7 +58,7 @@ class FramesTest {
 
     @Test
     void shouldIgnoreWhatALaterReleaseAdds() throws IOException {
-        assertThat(Frames.acknowledgement(Arrays.copyOf(Frames.of(FULL), 80))).isEqualTo(FULL);
+        assertThat(Frames.acknowledgement(Arrays.copyOf(Frames.of(TIMED), 80))).isEqualTo(TIMED);
     }
 
     @Test

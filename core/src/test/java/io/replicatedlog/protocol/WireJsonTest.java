@@ -45,6 +45,18 @@ class WireJsonTest {
     }
 
     @Test
+    void shouldCarryTheTimesOfAnAcknowledgementOnlyIfItHasThem() {
+        Acknowledgement plain = new Acknowledgement(NODE, 17, 0);
+        assertThat(parse(WireJson.write(plain))).containsOnlyKeys("end", "node");
+
+        for (int peersMs : new int[] {NodeTimes.UNKNOWN, 0, 6}) {
+            Acknowledgement timed = plain.with(Optional.of(new NodeTimes(3, 4, 5, peersMs)));
+
+            assertThat(WireJson.acknowledgement(parse(WireJson.write(timed)))).isEqualTo(timed);
+        }
+    }
+
+    @Test
     void shouldReadThePositionThatItWrote() {
         for (Optional<Epoch> currentEpoch : List.of(Optional.<Epoch>empty(), Optional.of(EPOCH))) {
             for (boolean isComplete : new boolean[] {true, false}) {

@@ -155,6 +155,13 @@ class NodeConfigReaderTest {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', true", "true, true", "false, false"})
+    void shouldReplaceASlowPrimaryUnlessThatIsTurnedOff(String value, boolean expected) {
+        assertThat(read("replicatedlog.replace-slow-primary", value).replacesSlowPrimary())
+                .isEqualTo(expected);
+    }
+
     /** @param urls separated by spaces */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

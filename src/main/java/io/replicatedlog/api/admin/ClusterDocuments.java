@@ -40,6 +40,7 @@ public final class ClusterDocuments {
         "createLog",
         "mayBeLost",
         "secondaries",
+        "slowNodes",
         "caller"
     })
     public record PrimaryDocument(
@@ -72,6 +73,7 @@ public final class ClusterDocuments {
             Boolean createLog,
             String mayBeLost,
             List<SecondaryOfPrimary> secondaries,
+            List<SlowNodeDocument> slowNodes,
             CallerDocument caller) {}
 
     /** The limits of retention; {@code null} for one that is not set. */
@@ -153,6 +155,10 @@ public final class ClusterDocuments {
             String unhealthySince,
             List<String> otherRules,
             Boolean diverged) {}
+
+    /** A member that stays far slower than the others. */
+    @JsonbPropertyOrder({"url", "cause", "ms", "usualMs"})
+    public record SlowNodeDocument(URI url, String cause, long ms, long usualMs) {}
 
     /** The state of the cluster on a secondary. */
     @JsonbPropertyOrder({

@@ -10,6 +10,7 @@ import io.replicatedlog.api.admin.ClusterDocuments.QuorumDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.RetentionDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.SecondaryDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.SecondaryOfPrimary;
+import io.replicatedlog.api.admin.ClusterDocuments.SlowNodeDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.StorageDocument;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LeadershipHistory;
@@ -129,7 +130,18 @@ class ClusterState {
                 !config.forbidsEmptyLog(),
                 leadership.risk().orElse(null),
                 replication.status().stream().map(this::document).toList(),
+                slowNodes(),
                 document(caller));
+    }
+
+    /** {@code null} if no member is slow. */
+    private List<SlowNodeDocument> slowNodes() {
+        return Optional.of(replication.slowNodes().stream()
+                        .map(slow -> new SlowNodeDocument(
+                                slow.member().url(), slow.cause().label(), slow.ms(), slow.usualMs()))
+                        .toList())
+                .filter(nodes -> !nodes.isEmpty())
+                .orElse(null);
     }
 
     private List<String> expire() {

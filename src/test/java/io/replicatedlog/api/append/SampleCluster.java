@@ -13,11 +13,14 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.settings.NodeConfigReader;
+import io.replicatedlog.speed.NodeSpeeds;
+import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
@@ -112,6 +115,22 @@ public final class SampleCluster implements Clock {
     /** Drops the node's own calls and those to it, but no forwarded request. */
     public void cutOff(SampleServer server) {
         cutOff.add(server.config.url());
+    }
+
+    /** Lets the primary measure these fsyncs on one node, and fsyncs of 2 ms on the others, for twelve seconds. */
+    public void measureFsyncs(URI node, int fsyncMs) {
+        NodeSpeeds speeds = primary.node.replication().speeds();
+        for (int second = 0; second < 12; second++) {
+            for (URI url : servers.keySet()) {
+                int ms = url.equals(node) ? fsyncMs : 2;
+                if (url.equals(primary.config.url())) {
+                    speeds.noteOwn(SlowNode.Cause.DISK, ms);
+                } else {
+                    speeds.noteCall(new Member(url), ms, true, new NodeTimes(ms, ms, 0, NodeTimes.UNKNOWN));
+                }
+            }
+            time.advance(1_000);
+        }
     }
 
     /** Lets time pass in which no node runs. */

@@ -11,12 +11,14 @@ import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.Table;
+import jakarta.json.JsonArray;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -32,6 +34,10 @@ import picocli.CommandLine.Option;
 final class ShowStatus implements Callable<Integer> {
 
     private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";
+
+    /** What the times of a slow node measure, by its cause. */
+    private static final Map<String, String> SYMPTOMS =
+            Map.of("disk", "fsyncs take ", "network", "round trips take ", "process", "timers are late by ");
 
     private final Shell shell;
 
@@ -139,7 +145,7 @@ final class ShowStatus implements Callable<Integer> {
                 text(state, "end"),
                 text(state, "lag"),
                 states.version(self).orElse("-"),
-                problem(failure, List.of(), states.missingGuards(self)));
+                problem(failure, slowness(state, self), List.of(), states.missingGuards(self)));
         if (state.getString("role").equals("PRIMARY")) {
             for (JsonObject node : state.getJsonArray("secondaries").getValuesAs(JsonObject.class)) {
                 // The primary counts from 0 for a node that has not answered it yet.
@@ -155,6 +161,7 @@ final class ShowStatus implements Callable<Integer> {
                         states.version(text(node, "url")).orElse("-"),
                         problem(
                                 node.getString("lastError", ""),
+                                slowness(state, text(node, "url")),
                                 NodeStates.texts(node, "otherRules"),
                                 states.missingGuards(text(node, "url"))));
             }
@@ -168,7 +175,7 @@ final class ShowStatus implements Callable<Integer> {
                             states.end(url).orElse("-"),
                             "-",
                             states.version(url).orElse("-"),
-                            problem(states.silence(url), List.of(), states.missingGuards(url))));
+                            problem(states.silence(url), "", List.of(), states.missingGuards(url))));
         }
         return table;
     }
@@ -177,12 +184,24 @@ final class ShowStatus implements Callable<Integer> {
         return states.diverged().contains(url) ? "diverged" : otherwise;
     }
 
-    private static String problem(String failure, List<String> otherRules, List<String> missingGuards) {
+    /** Empty text unless the primary names the node as slow. Releases up to 0.9.0 name none. */
+    private static String slowness(JsonObject state, String url) {
+        JsonArray nodes = state.get("slowNodes") instanceof JsonArray array ? array : JsonValue.EMPTY_JSON_ARRAY;
+        return nodes.getValuesAs(JsonObject.class).stream()
+                .filter(node -> text(node, "url").equals(url))
+                .map(node -> "slow " + text(node, "cause") + ": " + SYMPTOMS.getOrDefault(text(node, "cause"), "")
+                        + text(node, "ms") + " ms, against " + text(node, "usualMs") + " ms on other nodes")
+                .collect(Collectors.joining("; "));
+    }
+
+    private static String problem(
+            String failure, String slowness, List<String> otherRules, List<String> missingGuards) {
         List<String> missing = missingGuards.stream()
                 .filter(guard -> !otherRules.contains(guard))
                 .toList();
         return Stream.of(
                         failure,
+                        slowness,
                         otherRules.isEmpty() ? "" : "other rules: " + String.join(", ", otherRules),
                         missing.isEmpty() ? "" : "lacks guards of other nodes: " + String.join(", ", missing))
                 .filter(part -> !part.isEmpty())

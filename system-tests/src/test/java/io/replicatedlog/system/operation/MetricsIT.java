@@ -95,13 +95,13 @@ class MetricsIT {
         assertThat(metrics.value("replicatedlog_log_bytes")).isGreaterThan(100);
     }
 
-    /** Labels are statuses, write concerns, outcomes of elections, bounds of buckets, members, guards, and a limited number of consumers. */
+    /** Labels are statuses, write concerns, outcomes of elections, bounds of buckets, members, guards, causes of slowness, and a limited number of consumers. */
     @Test
     void shouldHaveOnlyLabelsWithFewValues() {
         assertThat(metrics.series())
                 .allMatch(
                         series -> series.matches(
-                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|reason|w|secondary|outcome|le|consumer|owner|setting)=\"[^\"]*\",?)*}"));
+                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|reason|w|secondary|outcome|le|consumer|owner|setting|cause)=\"[^\"]*\",?)*}"));
     }
 
     @ParameterizedTest
@@ -119,9 +119,10 @@ class MetricsIT {
         }
 
         assertThat(names).isNotEmpty();
-        // RightsIT sees the first metric, and ./lab systemd the others.
-        names.removeIf(name ->
-                name.equals("replicatedlog_token_remaining_seconds") || name.startsWith("replicatedlog_evidence_"));
+        // RightsIT sees the first metric, SlowNodeGaugesTest the second, and ./lab systemd the others.
+        names.removeIf(name -> name.equals("replicatedlog_token_remaining_seconds")
+                || name.equals("replicatedlog_slow_node")
+                || name.startsWith("replicatedlog_evidence_"));
         assertThat(names)
                 .allMatch(name -> metrics.names().contains(name)
                         || List.of("_bucket", "_sum", "_count").stream()
