@@ -31,14 +31,14 @@ tests:
   - name: a node stays slow with a short gap and recovers, and another is slow for two minutes
     interval: 15s
     input_series:
-      - {series: 'replicatedlog_slow_node{instance="n1", secondary="http://n2:8080", cause="disk"}', values: 1x9 stale _ 1x14 stale}
-      - {series: 'replicatedlog_slow_node{instance="n1", secondary="http://n3:8080", cause="process"}', values: 1x8 stale}
+      - {series: 'replicatedlog_slow_node{instance="n1", member="http://n2:8080", cause="disk"}', values: 1x9 stale _ 1x14 stale}
+      - {series: 'replicatedlog_slow_node{instance="n1", member="http://n3:8080", cause="process"}', values: 1x8 stale}
     alert_rule_test:
       - {alertname: ReplicatedLogNodeSlow, eval_time: 2m, exp_alerts: []}
       - alertname: ReplicatedLogNodeSlow
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, instance: n1, secondary: "http://n2:8080", cause: disk}
+          - exp_labels: {severity: warning, instance: n1, member: "http://n2:8080", cause: disk}
             exp_annotations:
               summary: "http://n2:8080 is far slower than the other nodes, because of its disk"
               description: "replicated-log status shows the times: docs/operate/troubleshooting.md#a-slow-node"

@@ -74,7 +74,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.secondary }} is far slower than the other nodes, because of its {{ $labels.cause }}"
+          summary: "{{ $labels.member }} is far slower than the other nodes, because of its {{ $labels.cause }}"
           description: "replicated-log status shows the times: docs/operate/troubleshooting.md#a-slow-node"
 
       - alert: ReplicatedLogOneFailureFromReadOnly

@@ -43,7 +43,7 @@ public class SlowNodeGauges {
     private static MetricID id(SlowNode slow) {
         return new MetricID(
                 NAME,
-                new Tag("secondary", slow.member().toString()),
+                new Tag("member", slow.member().toString()),
                 new Tag("cause", slow.cause().label()));
     }
 }

@@ -31,7 +31,7 @@ class SlowNodeGaugesTest {
                 .get(SlowNodeGauges.class)
                 .start(null);
         MetricID series = new MetricID(
-                "replicatedlog.slow.node", new Tag("secondary", node.toString()), new Tag("cause", "disk"));
+                "replicatedlog.slow.node", new Tag("member", node.toString()), new Tag("cause", "disk"));
 
         cluster.measureFsyncs(node, 200);
         assertThat(gauges).containsOnlyKeys(series);

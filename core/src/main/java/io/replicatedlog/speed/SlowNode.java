@@ -22,6 +22,10 @@ public record SlowNode(Member member, Cause cause, long ms, long usualMs) {
             this.symptom = symptom;
         }
 
+        String symptom() {
+            return symptom;
+        }
+
         /** The name in responses and metrics. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -30,6 +34,6 @@ public record SlowNode(Member member, Cause cause, long ms, long usualMs) {
 
     /** Such as {@code its fsyncs take 200 ms, against 2 ms on other nodes}. */
     public String describe() {
-        return cause.symptom + " " + ms + " ms, against " + usualMs + " ms on other nodes";
+        return cause.symptom() + " " + ms + " ms, against " + usualMs + " ms on other nodes";
     }
 }

@@ -101,7 +101,7 @@ class MetricsIT {
         assertThat(metrics.series())
                 .allMatch(
                         series -> series.matches(
-                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|reason|w|secondary|outcome|le|consumer|owner|setting|cause)=\"[^\"]*\",?)*}"));
+                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|reason|w|secondary|outcome|le|consumer|owner|setting|member|cause)=\"[^\"]*\",?)*}"));
     }
 
     @ParameterizedTest
