@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.KeyStores;
+import io.replicatedlog.system.fixture.LibertyNode.Place;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Pause;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +33,7 @@ final class EtcdCluster implements Contender {
     private static final String PUT = "{\"key\":\"eA==\",\"value\":\""
             + Base64.getEncoder().encodeToString("x".repeat(100).getBytes(UTF_8)) + "\"}";
 
+    private final List<Place> places;
     private final String scheme;
     private final Optional<SSLContext> trust;
     private final List<LogClient> impatient;
@@ -43,6 +46,16 @@ final class EtcdCluster implements Contender {
 
     /** @param hasTls for clients, with a certificate like that of a node, and between the members */
     EtcdCluster(boolean hasTls) throws IOException {
+        this(
+                hasTls,
+                IntStream.range(0, NODES)
+                        .mapToObj(node -> new Place("127.0.0.1", NetworkCut.launcher(node), Map.of()))
+                        .toList());
+    }
+
+    /** @param places one for each member, which listens only on that address */
+    EtcdCluster(boolean hasTls, List<Place> places) throws IOException {
+        this.places = places;
         directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "etcd");
         scheme = hasTls ? "https" : "http";
         trust = hasTls ? Optional.of(certify()) : Optional.empty();
@@ -55,15 +68,19 @@ final class EtcdCluster implements Contender {
     }
 
     private SSLContext certify() throws IOException {
+        List<String> urls = places.stream()
+                .map(place -> "https://" + place.host() + ":8443")
+                .distinct()
+                .toList();
         try {
-            return KeyStores.trusting(KeyStores.ofInit(directory.resolve("init"), List.of("https://127.0.0.1:8443"))
-                    .trust());
+            return KeyStores.trusting(
+                    KeyStores.ofInit(directory.resolve("init"), urls).trust());
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
     }
 
-    private LogClient caller(int node, Duration timeout) {
+    LogClient caller(int node, Duration timeout) {
         LogClient plain = new LogClient(client(node), timeout);
         return trust.map(plain::with).orElse(plain);
     }
@@ -72,7 +89,7 @@ final class EtcdCluster implements Contender {
         String all = IntStream.range(0, NODES)
                 .mapToObj(each -> "n" + each + "=" + peer(each))
                 .collect(Collectors.joining(","));
-        List<String> command = new ArrayList<>(NetworkCut.launcher(node));
+        List<String> command = new ArrayList<>(places.get(node).launcher());
         command.addAll(List.of(
                 "etcd",
                 "--name=n" + node,
@@ -84,7 +101,7 @@ final class EtcdCluster implements Contender {
                 "--initial-cluster=" + all,
                 "--initial-cluster-state=" + state));
         if (trust.isPresent()) {
-            Path files = directory.resolve("init/127.0.0.1");
+            Path files = directory.resolve("init").resolve(places.get(node).host());
             command.addAll(List.of(
                     "--cert-file=" + files + "/node.pem", "--key-file=" + files + "/node.key", "--peer-auto-tls"));
         }
@@ -96,11 +113,11 @@ final class EtcdCluster implements Contender {
     }
 
     private String client(int node) {
-        return scheme + "://127.0.0.1:" + (FIRST_PORT + 2 * node);
+        return scheme + "://" + places.get(node).host() + ":" + (FIRST_PORT + 2 * node);
     }
 
     private String peer(int node) {
-        return scheme + "://127.0.0.1:" + (FIRST_PORT + 2 * node + 1);
+        return scheme + "://" + places.get(node).host() + ":" + (FIRST_PORT + 2 * node + 1);
     }
 
     void awaitPuts() {

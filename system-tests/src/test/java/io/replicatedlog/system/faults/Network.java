@@ -2,13 +2,16 @@ package io.replicatedlog.system.faults;
 
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.Command;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Hosts for any programs, each a network namespace with an {@link Uplink} to one switch. The kernel forwards their packets, so no
- * relay adds latency. The test reaches each host over a separate link, even while its uplink is cut. Needs root.
+ * relay adds latency, except in a network {@link #withDelays}. The test reaches each host over a separate link, even while its
+ * uplink is cut. Needs root.
  */
 public final class Network implements AutoCloseable {
 
@@ -19,6 +22,8 @@ public final class Network implements AutoCloseable {
 
     private final List<Uplink> uplinks = new ArrayList<>();
 
+    private Optional<PacketDelay> delay = Optional.empty();
+
     private Network() {
         // Cleans up if the test run is interrupted.
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -26,6 +31,17 @@ public final class Network implements AutoCloseable {
 
     /** Empty if the machine does not allow namespaces. */
     public static Optional<Network> of(int hosts) {
+        Optional<Network> network = withoutRoutes(hosts);
+        network.ifPresent(created -> created.route(Uplink::macAddress));
+        return network;
+    }
+
+    /** A network of up to nine hosts with a {@link #roundTrip} that can be set. Also empty without gcc or tap devices. */
+    public static Optional<Network> withDelays(int hosts) {
+        return withoutRoutes(hosts).flatMap(Network::routeThroughDelay);
+    }
+
+    private static Optional<Network> withoutRoutes(int hosts) {
         Network network = new Network();
         for (int i = 0; i <= hosts; i++) {
             Optional<NodeNamespace> namespace = NodeNamespace.create();
@@ -45,9 +61,29 @@ public final class Network implements AutoCloseable {
         for (int number = 1; number < namespaces.size(); number++) {
             uplinks.add(new Uplink(namespaces.get(number), ofSwitch, number));
         }
-        for (Uplink from : uplinks) {
-            uplinks.stream().filter(to -> !to.equals(from)).forEach(from::routeTo);
+    }
+
+    private Optional<Network> routeThroughDelay() {
+        delay = PacketDelay.plugInto(namespaces.get(0).name());
+        if (delay.isEmpty()) {
+            close();
+            return Optional.empty();
         }
+        route(PacketDelay::aliasOf);
+        return Optional.of(this);
+    }
+
+    private void route(Function<Uplink, String> macAddress) {
+        for (Uplink from : uplinks) {
+            uplinks.stream().filter(to -> !to.equals(from)).forEach(to -> from.routeTo(to, macAddress.apply(to)));
+        }
+    }
+
+    /** Delays the packets between two hosts by half of this time in each direction. */
+    public void roundTrip(Uplink one, Uplink other, Duration time) {
+        PacketDelay packets = delay.orElseThrow(() -> new IllegalStateException("this network has no delays"));
+        packets.set(one, other, time.dividedBy(2));
+        packets.set(other, one, time.dividedBy(2));
     }
 
     /** One for each host. */
@@ -58,7 +94,9 @@ public final class Network implements AutoCloseable {
     /** Must be called after the programs on the hosts have ended. */
     @Override
     public synchronized void close() {
-        List<NodeNamespace> open = List.copyOf(namespaces);
+        List<AutoCloseable> open = new ArrayList<>();
+        delay.ifPresent(open::add);
+        open.addAll(namespaces);
         namespaces.clear();
         Closing.all(open);
     }

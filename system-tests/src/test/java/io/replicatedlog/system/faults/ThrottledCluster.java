@@ -38,6 +38,7 @@ public final class ThrottledCluster implements AutoCloseable {
     private final Tokens tokens = new Tokens();
     private final String token = tokens.of("log-admin", Tokens.ISSUER, TOKEN_VALIDITY);
     private final Path files;
+    private Network network;
 
     /** @param admin calls the node over TLS, on a link that has no faults */
     public record Host(LibertyNode node, String url, LogClient admin, SlowDisk disk, Uplink uplink) {
@@ -80,8 +81,20 @@ public final class ThrottledCluster implements AutoCloseable {
     /** A cluster whose nodes are not started yet. Skips the test if the machine does not allow the faults. */
     public static ThrottledCluster prepare(String name, Map<String, String> settings)
             throws IOException, GeneralSecurityException {
+        return prepare(name, settings, Network.of(NODES));
+    }
+
+    /** As {@link #prepare(String, Map)}, on a network whose round trips can be set. */
+    public static ThrottledCluster prepareWithDelays(String name, Map<String, String> settings)
+            throws IOException, GeneralSecurityException {
+        return prepare(name, settings, Network.withDelays(NODES));
+    }
+
+    private static ThrottledCluster prepare(String name, Map<String, String> settings, Optional<Network> network)
+            throws IOException, GeneralSecurityException {
         ThrottledCluster cluster = new ThrottledCluster(name);
         try {
+            cluster.network = cluster.open(network, "network namespaces");
             cluster.addHosts(name, settings);
             return cluster;
         } catch (IOException | GeneralSecurityException | RuntimeException | Error e) {
@@ -91,7 +104,7 @@ public final class ThrottledCluster implements AutoCloseable {
     }
 
     private void addHosts(String name, Map<String, String> more) throws IOException, GeneralSecurityException {
-        List<Uplink> uplinks = open(Network.of(NODES), "network namespaces").uplinks();
+        List<Uplink> uplinks = network.uplinks();
         int port = LibertyCluster.freePort();
         List<String> urls = uplinks.stream()
                 .map(uplink -> "https://" + uplink.address() + ":" + port)
@@ -125,6 +138,15 @@ public final class ThrottledCluster implements AutoCloseable {
     /** In the order of {@code REPLICATEDLOG_NODES}. */
     public List<Host> hosts() {
         return List.copyOf(hosts);
+    }
+
+    public Network network() {
+        return network;
+    }
+
+    /** An administrator's token. */
+    public String token() {
+        return token;
     }
 
     public List<Host> others(Host one) {

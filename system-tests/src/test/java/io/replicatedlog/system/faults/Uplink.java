@@ -10,6 +10,7 @@ public final class Uplink {
 
     private final NodeNamespace host;
     private final String switchNamespace;
+    private final int number;
     private final String port;
     private final String macAddress;
     private final RateLimit rate;
@@ -18,6 +19,7 @@ public final class Uplink {
     Uplink(NodeNamespace host, String switchNamespace, int number) {
         this.host = host;
         this.switchNamespace = switchNamespace;
+        this.number = number;
         port = "port" + number;
         macAddress = "02:00:00:00:00:%02x".formatted(number);
         rate = new RateLimit(host.name(), DEVICE);
@@ -29,12 +31,21 @@ public final class Uplink {
         ip(switchNamespace, "link set " + port + " master " + Network.BRIDGE + " up");
     }
 
+    /** Starts at 1. */
+    int number() {
+        return number;
+    }
+
+    String macAddress() {
+        return macAddress;
+    }
+
     /** The neighbour entry is permanent, because a failed ARP request would tell the sender about a cut. */
-    void routeTo(Uplink other) {
+    void routeTo(Uplink other, String viaMacAddress) {
         ip(host.name(), "route add %s dev %s src %s".formatted(other.address(), DEVICE, address()));
         ip(
                 host.name(),
-                "neighbour add %s lladdr %s dev %s nud permanent".formatted(other.address(), other.macAddress, DEVICE));
+                "neighbour add %s lladdr %s dev %s nud permanent".formatted(other.address(), viaMacAddress, DEVICE));
     }
 
     /** The address at which the test and the other hosts reach this host. */

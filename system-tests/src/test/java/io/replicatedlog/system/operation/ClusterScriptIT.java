@@ -244,6 +244,7 @@ class ClusterScriptIT {
     @CsvSource(textBlock = """
                     bench now,       bench takes -Dbench.NAME=VALUE
                     peers etcd,      peers takes no arguments
+                    slow disk,       slow takes -Dbench.NAME=VALUE
                     torture,         torture takes minutes
                     torture 1 2 3,   torture takes minutes
                     restores,        restores takes a count
