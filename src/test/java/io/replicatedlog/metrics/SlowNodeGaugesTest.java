@@ -30,8 +30,8 @@ class SlowNodeGaugesTest {
                 .with(Replication.class, cluster.primary.node.replication())
                 .get(SlowNodeGauges.class)
                 .start(null);
-        MetricID series = new MetricID(
-                "replicatedlog.slow.node", new Tag("member", node.toString()), new Tag("cause", "disk"));
+        MetricID series =
+                new MetricID("replicatedlog.slow.node", new Tag("member", node.toString()), new Tag("cause", "disk"));
 
         cluster.measureFsyncs(node, 200);
         assertThat(gauges).containsOnlyKeys(series);

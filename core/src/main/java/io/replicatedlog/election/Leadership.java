@@ -391,6 +391,9 @@ public final class Leadership implements Replica.Listener {
         LogPosition position = parts.replica().position();
         ElectionRules.requireSameLog(request, own, position);
         parts.replica().requireCandidate(request.url(), request.members());
+        if (epoch == PreVoteRequest.PING) {
+            return position;
+        }
         if (epoch < own.epoch()) {
             throw ElectionRules.refusal(Reason.FENCED, "Epoch " + epoch + " is over", own, position);
         }

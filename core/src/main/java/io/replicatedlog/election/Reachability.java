@@ -185,9 +185,9 @@ public final class Reachability {
         return call(member, leadership.membership().introduction());
     }
 
-    /** A member would probe the primary before it answered a pre-vote. It rejects a keepalive for epoch 0 at once, without any effect. */
+    /** A pre-vote would take longer: the member would probe the primary first, and its rejection would cost the next call a TLS handshake. */
     private CompletableFuture<Boolean> ping(Member member) {
-        return call(member, leadership.membership().introduction().asKeepalive(0))
+        return call(member, leadership.membership().introduction().asKeepalive(PreVoteRequest.PING))
                 .thenApply(Optional::isEmpty);
     }
 

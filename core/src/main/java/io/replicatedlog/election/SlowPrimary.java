@@ -15,14 +15,15 @@ import java.util.logging.Logger;
  * includes the primary, so a slow one slows every append.
  *
  * <p>The danger is a cluster that keeps changing its primary. So an epoch has a grace period, in which a cold JVM warms up. If the node
- * got its epoch through a transfer and is slow in that period already, the transfer has not helped, and the next one waits much longer.
- * So does one that follows a failed attempt. Thread-safe: guarded by its own monitor.
+ * got its epoch through a transfer and is slow at the end of that period, the transfer has not helped, and the next one waits much longer.
+ * And whatever happens, a node makes at most two attempts in that longer time. Thread-safe: guarded by its own monitor.
  */
 final class SlowPrimary {
 
-    static final long GRACE_MS = 30_000;
-    static final long LONG_PAUSE_MS = 600_000;
+    private static final long GRACE_MS = 30_000;
+    private static final long LONG_PAUSE_MS = 600_000;
 
+    private static final long LONG_AGO = Long.MIN_VALUE / 2;
     private static final Logger LOG = Logger.getLogger(SlowPrimary.class.getName());
 
     private final Leadership.Settings settings;
@@ -30,11 +31,21 @@ final class SlowPrimary {
     private final Clock clock;
 
     private Optional<Epoch> epoch = Optional.empty();
-    private long epochStartMs;
     private long notBeforeMs;
 
+    /** Set from the start of an epoch that a transfer has begun until the end of its grace period. */
+    private boolean isOnTrial;
+
+    /** The times of this node's last two attempts, in any epoch. */
+    private long lastAttemptMs = LONG_AGO;
+
+    private long earlierAttemptMs = LONG_AGO;
+
+    /** The end of the log at the previous check. A successor must hold that much, or the transfer would wait for it. */
+    private long endBefore;
+
     /** When a primary last asked this node to take over. */
-    private long requestedMs = Long.MIN_VALUE / 2;
+    private long requestedMs = LONG_AGO;
 
     /** Set from the warning about this node's slowness until its end. */
     private boolean hasWarned;
@@ -59,9 +70,11 @@ final class SlowPrimary {
         long nowMs = clock.nowMs();
         if (!epoch.equals(Optional.of(current))) {
             epoch = Optional.of(current);
-            epochStartMs = nowMs;
+            isOnTrial = nowMs - requestedMs < GRACE_MS;
             notBeforeMs = nowMs + GRACE_MS;
         }
+        long caughtUp = endBefore;
+        endBefore = parts.log().end();
         Optional<SlowNode> slow = parts.replication().slowNodes().stream()
                 .filter(node -> node.member().equals(settings.self()))
                 .findFirst();
@@ -70,24 +83,27 @@ final class SlowPrimary {
                     + slow.get().describe());
         }
         hasWarned = slow.isPresent();
-        if (slow.isEmpty()) {
-            return Optional.empty();
+        if (isOnTrial && nowMs >= notBeforeMs) {
+            isOnTrial = false;
+            notBeforeMs += slow.isPresent() ? LONG_PAUSE_MS : 0;
         }
-        if (nowMs - epochStartMs < GRACE_MS && epochStartMs - requestedMs < GRACE_MS) {
-            notBeforeMs = epochStartMs + LONG_PAUSE_MS;
-        }
-        if (!settings.replacesSlowPrimary()
-                || nowMs < notBeforeMs
+        boolean mustWait = nowMs < notBeforeMs || nowMs - earlierAttemptMs < LONG_PAUSE_MS;
+        if (slow.isEmpty()
+                || !settings.replacesSlowPrimary()
+                || mustWait
                 || parts.log().holds().isInUse()) {
             return Optional.empty();
         }
         NodeSpeeds speeds = parts.replication().speeds();
         Optional<Member> next = members.stream()
                 .filter(parts.replication()::isHealthyFollower)
+                .filter(member -> parts.primaryLog().held(member) >= caughtUp)
                 .filter(member -> speeds.isQuickerThan(slow.get(), member, members))
                 .max(Comparator.comparingLong(parts.primaryLog()::held));
         if (next.isPresent()) {
-            notBeforeMs = nowMs + LONG_PAUSE_MS; // counts only if this epoch goes on
+            earlierAttemptMs = lastAttemptMs;
+            lastAttemptMs = nowMs;
+            notBeforeMs = lastAttemptMs + GRACE_MS; // counts only if this epoch goes on
             LOG.warning("This primary hands over to " + next.get() + ", because "
                     + slow.get().describe());
         }

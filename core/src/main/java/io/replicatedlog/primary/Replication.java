@@ -329,6 +329,7 @@ public final class Replication implements SecondaryReplicator.Listener {
             replicator.health(heartbeat.before(), heartbeat.after());
         }
         if (heartbeat.after() == Health.UNHEALTHY) {
+            speeds.forget(heartbeat.member());
             stopSendingTo(heartbeat.member());
         }
     }

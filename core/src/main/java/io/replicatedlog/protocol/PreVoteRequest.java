@@ -32,6 +32,9 @@ public record PreVoteRequest(
         Optional<Holdings> known,
         OptionalLong keepalive) {
 
+    /** No epoch has this number. Its keepalive has no effect, and only measures a round trip. */
+    public static final long PING = 0;
+
     /** A request for a pre-vote. */
     public PreVoteRequest(
             UUID candidate,

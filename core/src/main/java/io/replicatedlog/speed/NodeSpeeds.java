@@ -44,6 +44,12 @@ public final class NodeSpeeds {
         peerTrips.clear();
     }
 
+    /** Forgets the measurements of a secondary that is down, so that it does not count as a quick one. */
+    public synchronized void forget(Member secondary) {
+        times.remove(secondary);
+        peerTrips.remove(secondary);
+    }
+
     /** Notes a time of the primary's disk or process. */
     public synchronized void noteOwn(Cause cause, long ms) {
         of(self, cause).add(clock.nowMs(), ms);

@@ -230,7 +230,7 @@ class SlowPrimaryTest {
 
             Node second = paced.awaitPrimary(paced.others(first), 16_000);
 
-            paced.assertThroughout("no further election", 590_000, paced.noElection());
+            paced.assertThroughout("no further election", 620_000, paced.noElection());
             paced.awaitPrimary(paced.others(second), 20_000);
         });
     }
@@ -275,9 +275,83 @@ class SlowPrimaryTest {
 
             Slowness.SLOW_DISK.hit(paced, primary);
 
-            paced.await("an attempt", 16_000, () -> !primary.acceptsAppends());
-            paced.await("its end", 5_000, primary::acceptsAppends);
-            paced.assertThroughout("appends", 60_000, primary::acceptsAppends);
+            for (long quietMs : List.of(25_000, 70_000)) {
+                paced.await("an attempt", 16_000, () -> !primary.acceptsAppends());
+                paced.await("its end", 5_000, primary::acceptsAppends);
+                paced.assertThroughout("appends", quietMs, primary::acceptsAppends);
+            }
+        });
+    }
+
+    /** Each transfer helps for a while. */
+    @Test
+    void shouldBoundTheTransfersIfEveryPrimaryTurnsSlow() {
+        PacedCluster.forEachSeed(1, 3, paced -> {
+            load(paced);
+            Node primary = warm(paced);
+            int transfers = 0;
+
+            while (transfers <= 6) {
+                Node slow = primary;
+                Slowness.SLOW_DISK.hit(paced, slow);
+                if (!paced.run.time.runUntil(
+                        () -> paced.others(slow).stream().anyMatch(Node::acceptsAppends), 20_000)) {
+                    break;
+                }
+                transfers++;
+                paced.setFsyncMs(0);
+                paced.runFor(WARM_MS);
+                primary = primaryOf(paced);
+            }
+
+            assertThat(transfers).isBetween(4, 6);
+        });
+    }
+
+    @Test
+    void shouldNotTakeAColdSuccessorForATransferThatHasNotHelped() {
+        withWarmPrimary(3, paced -> {
+            Node first = primaryOf(paced);
+            Node second = paced.others(first).get(0);
+            first.machine.execute(() -> first.process().leadership().transferLeadership(second.member));
+            paced.awaitPrimary(List.of(second), 5_000);
+            long warmMs = paced.run.time.nowMs() + 15_000;
+            paced.starve(second, () -> paced.run.time.nowMs() < warmMs);
+            paced.runFor(40_000);
+
+            Slowness.SLOW_DISK.hit(paced, second);
+
+            paced.awaitPrimary(paced.others(second), 16_000);
+        });
+    }
+
+    @Test
+    void shouldWaitUntilASuccessorHasCaughtUp() {
+        withWarmPrimary(3, paced -> {
+            Node primary = primaryOf(paced);
+            primary.machine.uplink.limit(20 * PacedCluster.MBIT_PER_SECOND);
+            primary.machine.slowDisk.setFsyncMs(400);
+            paced.runFor(5_000);
+            for (int i = 0; i < 12; i++) {
+                paced.append(primary, 10, PacedCluster.MEGABYTE / 10);
+            }
+
+            paced.await("an attempt", 40_000, () -> !primary.acceptsAppends());
+
+            paced.awaitPrimary(paced.others(primary), 2_000);
+        });
+    }
+
+    @Test
+    void shouldNotCountASecondaryThatHasJustDied() {
+        withWarmPrimary(3, paced -> {
+            Node primary = primaryOf(paced);
+            Slowness.SLOW_DISK.hit(paced, primary);
+            paced.runFor(3_000);
+
+            paced.others(primary).get(0).kill();
+
+            paced.assertThroughout("no election", 20_000, paced.noElection());
         });
     }
 
