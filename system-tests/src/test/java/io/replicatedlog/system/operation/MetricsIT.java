@@ -119,7 +119,7 @@ class MetricsIT {
         }
 
         assertThat(names).isNotEmpty();
-        // RightsIT sees the first metric, SlowNodeGaugesTest the second, and ./lab systemd the others.
+        // RightsIT sees the first metric, SlowNodeIT the second, and ./lab systemd the others.
         names.removeIf(name -> name.equals("replicatedlog_token_remaining_seconds")
                 || name.equals("replicatedlog_slow_node")
                 || name.startsWith("replicatedlog_evidence_"));
