@@ -122,6 +122,10 @@ public final class ReplicationProgress {
         this.size = new CallSize(limits.maxBytes());
     }
 
+    int maxBatchBytes() {
+        return limits.maxBytes();
+    }
+
     /**
      * Reserves the next call, if one is due now.
      *

@@ -17,6 +17,7 @@ import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReplicationRefusedException;
+import io.replicatedlog.speed.CallSize;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Progress;
 import io.replicatedlog.time.RetryPause;
@@ -93,7 +94,7 @@ public final class SecondaryReplicator {
         void acknowledged(Member member);
 
         /** A call has been acknowledged with the secondary's own times. */
-        default void timed(Member member, long callMs, boolean hadEntries, NodeTimes reported) {}
+        default void timed(Member member, long callMs, CallSize size, NodeTimes reported) {}
 
         default void timedOut(Member member, long callMs) {}
 
@@ -288,10 +289,10 @@ public final class SecondaryReplicator {
                         meters.acknowledged(count, tookNs);
                     }
                     if (failure == null) {
+                        CallSize size = CallSize.of(batch.records().sizeInBytes(), progress.maxBatchBytes());
                         acknowledgement
                                 .times()
-                                .ifPresent(times ->
-                                        services.listener().timed(member, tookNs / 1_000_000, count > 0, times));
+                                .ifPresent(times -> services.listener().timed(member, tookNs / 1_000_000, size, times));
                     } else if (Failure.isTimeout(Failure.unwrap(failure))) {
                         services.listener().timedOut(member, tookNs / 1_000_000);
                     }

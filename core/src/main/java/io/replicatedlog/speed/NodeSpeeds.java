@@ -55,12 +55,14 @@ public final class NodeSpeeds {
         of(self, cause).add(clock.nowMs(), ms);
     }
 
-    /** Notes an acknowledged call. A quick call without entries says nothing about the secondary's disk. */
-    public synchronized void noteCall(Member secondary, long callMs, boolean hadEntries, NodeTimes reported) {
+    /** Notes an acknowledged call. */
+    public synchronized void noteCall(Member secondary, long callMs, CallSize size, NodeTimes reported) {
         long nowMs = clock.nowMs();
         of(secondary, Cause.PROCESS).add(nowMs, reported.pauseMs());
-        of(secondary, Cause.NETWORK).add(nowMs, Math.max(0, callMs - reported.storeMs()));
-        if (hadEntries || reported.storeMs() > MARGIN_MS) {
+        if (size != CallSize.BULK) {
+            of(secondary, Cause.NETWORK).add(nowMs, Math.max(0, callMs - reported.storeMs()));
+        }
+        if (size != CallSize.EMPTY || reported.storeMs() > MARGIN_MS) {
             of(secondary, Cause.DISK).add(nowMs, reported.fsyncMs());
         }
         if (reported.peersMs() != NodeTimes.UNKNOWN) {

@@ -58,7 +58,8 @@ class NodeSpeedsTest {
         for (int second = 0; second < 10; second++) {
             time.advance(1_000);
             speeds.noteOwn(Cause.DISK, ownFsyncMs);
-            secondaries.forEach(member -> speeds.noteCall(member, 4, true, new NodeTimes(2, 2, 0, NodeTimes.UNKNOWN)));
+            secondaries.forEach(
+                    member -> speeds.noteCall(member, 4, CallSize.SMALL, new NodeTimes(2, 2, 0, NodeTimes.UNKNOWN)));
         }
     }
 
