@@ -114,11 +114,13 @@ public final class ReplicatedLogNode {
      * The executors of a node, by the work that each one runs.
      *
      * @param replication calls a secondary with entries, and waits for its answer
+     * @param overlapping waits for the answers to further calls to the same secondary; may refuse a task
      * @param calls calls other nodes for elections and reads, and wakes readers
      * @param disk waits for the disk: forces, trims, and reads keys and streams
      * @param answers completes what clients wait for
      */
-    public record Threads(Executor replication, Executor calls, Executor disk, Executor answers) {}
+    public record Threads(
+            Executor replication, Executor overlapping, Executor calls, Executor disk, Executor answers) {}
 
     /**
      * The threads, the clock and the randomness of a node.
@@ -439,7 +441,13 @@ public final class ReplicatedLogNode {
                 runtime.maxGatherNs(),
                 2L * bounds.maxBatchEntries(),
                 new SecondaryReplicator.Services(
-                        runtime.threads().replication(), runtime.scheduler(), runtime.clock(), ids, tracing, answered),
+                        runtime.threads().replication(),
+                        runtime.threads().overlapping(),
+                        runtime.scheduler(),
+                        runtime.clock(),
+                        ids,
+                        tracing,
+                        answered),
                 listener.replicationTo(member));
     }
 

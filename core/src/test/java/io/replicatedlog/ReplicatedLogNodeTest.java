@@ -61,7 +61,8 @@ class ReplicatedLogNodeTest {
             signals -> Storage.inMemory(10_000, ID, signals),
             new SilentNodes(),
             new ReplicatedLogNode.Runtime(
-                    new ReplicatedLogNode.Threads(Runnable::run, Runnable::run, Runnable::run, Runnable::run),
+                    new ReplicatedLogNode.Threads(
+                            Runnable::run, Runnable::run, Runnable::run, Runnable::run, Runnable::run),
                     time,
                     time,
                     new Random(1),

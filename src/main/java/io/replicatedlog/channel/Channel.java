@@ -14,7 +14,7 @@ import java.util.logging.Logger;
 /**
  * One end of a channel. It reads the answer to its own call, and writes the answer to the other node's call.
  *
- * <p>One thread at a time sends and receives. Any thread may close the channel, which ends a blocked read.
+ * <p>One thread at a time sends, and one receives. Any thread may close the channel, which ends a blocked read.
  */
 final class Channel implements AutoCloseable {
 
@@ -22,6 +22,8 @@ final class Channel implements AutoCloseable {
 
     /** The client and the answer that {@link #close} ends. Guarded by the monitor. */
     private final List<AutoCloseable> parts = new ArrayList<>();
+
+    private final Pipeline pipeline = new Pipeline(this);
 
     private boolean isClosed;
 
@@ -60,6 +62,11 @@ final class Channel implements AutoCloseable {
 
     byte[] receive() throws IOException {
         return Frames.read(in);
+    }
+
+    /** Sends a frame and receives its answer. Unlike those two methods, it may be called by several threads at once. */
+    byte[] exchange(byte[] frame) throws IOException {
+        return pipeline.exchange(frame);
     }
 
     @Override

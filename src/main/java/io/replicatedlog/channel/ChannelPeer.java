@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
- * The primary's end of the channel to one secondary. A small batch goes through the channel if that is open and free,
+ * The primary's end of the channel to one secondary. A small batch goes through the channel if that is open, has room,
  * and has passed its {@link SpeedCheck}. All other calls are single calls, and none of them waits for the channel.
  *
  * <p>The channel carries only successes. A secondary ends the channel instead of refusing a batch, and the batch is then
@@ -40,7 +40,7 @@ import java.util.logging.Logger;
  */
 final class ChannelPeer implements Peer {
 
-    /** The socket's buffer takes this much, so a write never waits for a secondary that has stopped reading. */
+    /** The limit of all batches in a channel together. The socket's buffer takes this much, so a write never waits for a secondary that has stopped reading. */
     static final int MAX_RECORD_BYTES = 16 * 1024;
 
     /** The time from a successful single call to the opening, which thus is no part of a fail-over. */
@@ -65,6 +65,11 @@ final class ChannelPeer implements Peer {
     private State state = State.NONE;
     private SpeedCheck speed;
 
+    /** The batches that await their answers in the present channel, and the size of their records. */
+    private int batches;
+
+    private int bytes;
+
     /** The time at which the present channel first passed its check. */
     private OptionalLong inServiceSinceMs = OptionalLong.empty();
 
@@ -81,8 +86,7 @@ final class ChannelPeer implements Peer {
         /** Open; the next acknowledged batch starts a round of the check. */
         UNCHECKED,
         CHECKING,
-        FREE,
-        BUSY
+        IN_SERVICE
     }
 
     /**
@@ -101,14 +105,14 @@ final class ChannelPeer implements Peer {
     @Override
     public CompletionStage<Acknowledgement> replicate(Batch batch) {
         // Only the headers of a single call take a trace to the secondary.
-        boolean fits = batch.records().sizeInBytes() <= MAX_RECORD_BYTES
-                && !Tracing.current().isSampled();
-        Channel taken = fits ? take() : null;
+        int size = batch.records().sizeInBytes();
+        boolean fits = size <= MAX_RECORD_BYTES && !Tracing.current().isSampled();
+        Channel taken = fits ? take(size) : null;
         if (taken != null) {
             try {
                 long startMs = clock.nowMs();
                 Acknowledgement answer = exchange(taken, batch);
-                release(taken, clock.nowMs() - startMs);
+                release(taken, size, clock.nowMs() - startMs);
                 return CompletableFuture.completedFuture(answer);
             } catch (IOException | RuntimeException | Error e) {
                 BrokenClasses.check(e);
@@ -132,19 +136,27 @@ final class ChannelPeer implements Peer {
     }
 
     private static Acknowledgement exchange(Channel through, Batch batch) throws IOException {
-        through.send(batch.encode());
-        return Frames.acknowledgement(through.receive());
+        return Frames.acknowledgement(through.exchange(batch.encode()));
     }
 
-    /** @return {@code null} unless the channel is open and free */
-    private synchronized Channel take() {
-        return !isIdle() && move(channel, State.FREE, State.BUSY) ? channel : null;
+    /** @return {@code null} unless the channel is in service, and has room for records of this size */
+    private synchronized Channel take(int size) {
+        if (state != State.IN_SERVICE || isIdle() || bytes + size > MAX_RECORD_BYTES) {
+            return null;
+        }
+        batches++;
+        bytes += size;
+        return channel;
     }
 
-    private synchronized void release(Channel taken, long batchMs) {
+    private synchronized void release(Channel taken, int size, long batchMs) {
         if (channel == taken) {
+            batches--;
+            bytes -= size;
             usedMs = clock.nowMs();
-            state = speed.isDueAfter(batchMs) ? State.UNCHECKED : State.FREE;
+            if (state == State.IN_SERVICE && speed.isDueAfter(batchMs)) {
+                state = State.UNCHECKED;
+            }
         }
     }
 
@@ -157,7 +169,7 @@ final class ChannelPeer implements Peer {
         return moves;
     }
 
-    /** Starts the next step towards a free channel, on another thread. */
+    /** Starts the next step towards a channel in service, on another thread. */
     private synchronized void prepareChannel(Batch acknowledged) {
         if (state == State.NONE && pause.isOver()) {
             Channel next = new Channel();
@@ -231,7 +243,7 @@ final class ChannelPeer implements Peer {
         usedMs = answeredMs;
         SpeedCheck.Verdict verdict = speed.round(channelMs, singleMs);
         if (verdict == SpeedCheck.Verdict.PASSED) {
-            state = State.FREE;
+            state = State.IN_SERVICE;
             inServiceSinceMs = OptionalLong.of(inServiceSinceMs.orElse(clock.nowMs()));
             report("a channel", "");
         } else if (verdict == SpeedCheck.Verdict.FAR_SLOWER) {
@@ -287,7 +299,9 @@ final class ChannelPeer implements Peer {
 
     /** This node no longer leads the secondary, or sends only large batches. A firewall may forget the channel. */
     private synchronized boolean isIdle() {
-        return (state == State.FREE || state == State.UNCHECKED) && clock.nowMs() - usedMs >= MAX_IDLE_MS;
+        return (state == State.IN_SERVICE || state == State.UNCHECKED)
+                && batches == 0
+                && clock.nowMs() - usedMs >= MAX_IDLE_MS;
     }
 
     private void endIfIdle(Channel watched) {
@@ -310,6 +324,8 @@ final class ChannelPeer implements Peer {
     private void forget() {
         channel = null;
         id = null;
+        batches = 0;
+        bytes = 0;
         inServiceSinceMs = OptionalLong.empty();
         state = State.NONE;
     }

@@ -13,12 +13,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
- * The secondary's end of the channel. One thread reads a batch, stores it and writes the acknowledgement. A node has one
+ * The secondary's end of the channel. One thread reads each batch, writes it to the log, and passes it to the {@link Acknowledger}. A node has one
  * primary, so a new channel ends the previous one. Thread-safe.
  */
 final class ChannelReceiver implements AutoCloseable {
@@ -38,13 +37,8 @@ final class ChannelReceiver implements AutoCloseable {
      *
      * @param primary creates a client of the primary
      * @param acknowledgements closed when the channel ends
-     * @param store an empty result or an exception ends the channel
      */
-    void open(
-            UUID id,
-            Supplier<ChannelClient> primary,
-            OutputStream acknowledgements,
-            Function<Batch, Optional<Acknowledgement>> store)
+    void open(UUID id, Supplier<ChannelClient> primary, OutputStream acknowledgements, Channels.Store store)
             throws IOException {
         Channel channel = new Channel();
         channel.answer(acknowledgements);
@@ -58,19 +52,17 @@ final class ChannelReceiver implements AutoCloseable {
         }
     }
 
-    private static void run(
-            Channel channel,
-            UUID id,
-            Supplier<ChannelClient> primary,
-            Function<Batch, Optional<Acknowledgement>> store) {
+    private void run(Channel channel, UUID id, Supplier<ChannelClient> primary, Channels.Store store) {
         try (channel) {
             callBack(channel, id, primary);
+            Acknowledger acknowledger = new Acknowledger(channel, threads);
             while (true) {
-                Optional<Acknowledgement> answer = store.apply(Batch.decode(channel.receive()));
-                if (answer.isEmpty()) {
+                Batch batch = Batch.decode(channel.receive());
+                Optional<Supplier<Acknowledgement>> written = store.write(batch);
+                if (written.isEmpty()) {
                     return;
                 }
-                channel.send(Frames.of(answer.get()));
+                acknowledger.acknowledge(batch, written.get());
             }
         } catch (IOException | CorruptRecordException | RuntimeException e) {
             LOG.log(FINE, "The channel from the primary has ended", e);

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The channels of this node: one to each secondary while it leads, and one from the primary while it follows. Thread-safe. */
@@ -45,6 +44,14 @@ public class Channels {
 
         /** Sends the headers. Closing the result ends the call. */
         OutputStream begin() throws IOException;
+    }
+
+    /** The log of a secondary. An exception ends the channel. */
+    @FunctionalInterface
+    public interface Store {
+
+        /** Writes a batch, and returns the step that makes it durable. An empty result ends the channel. */
+        Optional<Supplier<Acknowledgement>> write(Batch batch);
     }
 
     @PostConstruct
@@ -75,13 +82,8 @@ public class Channels {
         return peer != null && peer.usesChannel();
     }
 
-    /**
-     * At a secondary: accepts the channel that the primary opens.
-     *
-     * @param store an empty result or an exception ends the channel
-     */
-    public void receive(UUID id, URI primary, Answer answer, Function<Batch, Optional<Acknowledgement>> store)
-            throws IOException {
+    /** At a secondary: accepts the channel that the primary opens. */
+    public void receive(UUID id, URI primary, Answer answer, Store store) throws IOException {
         receiver.open(id, clients(primary, SILENCE_MS), answer.begin(), store);
     }
 

@@ -174,7 +174,8 @@ public class NodeThreads implements Executor, Scheduler {
         return answers;
     }
 
-    /** Threads that read the bodies of slow senders, and the channel from the primary. Refuses a task while all of them are busy. */
+    /** Threads that wait for the network: for slow senders, the primary's channel, and overlapping batches.
+     * Refuses a task while all of them are busy. */
     public Executor bodies() {
         return task -> bodies.execute(() -> BrokenClasses.run(task));
     }

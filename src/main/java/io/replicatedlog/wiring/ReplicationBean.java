@@ -119,7 +119,8 @@ public class ReplicationBean {
                 stores(),
                 connections(),
                 new ReplicatedLogNode.Runtime(
-                        new ReplicatedLogNode.Threads(replicators, threads, threads, threads.answers()),
+                        new ReplicatedLogNode.Threads(
+                                replicators, threads.bodies(), threads, threads, threads.answers()),
                         threads,
                         Clock.SYSTEM,
                         new SecureRandom(), // thread-safe, and not seeded from a clock: epochs must not repeat

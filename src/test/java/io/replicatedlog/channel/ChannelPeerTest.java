@@ -208,13 +208,15 @@ class ChannelPeerTest {
     }
 
     @Test
-    void shouldNotWaitForABusyChannel() {
+    void shouldNotWaitForAChannelWithoutRoom() {
+        Batch half = Samples.batch(ChannelPeer.MAX_RECORD_BYTES / 2);
         List<Acknowledgement> meanwhile = new ArrayList<>();
-        open().sends(ANSWER).duringRead = () -> meanwhile.add(send(SMALL));
+        open().sends(ANSWER).sends(ANSWER).duringRead = () -> meanwhile.add(send(half));
 
-        assertThat(send(SMALL)).isEqualTo(BY_CHANNEL);
+        assertThat(send(half)).isEqualTo(BY_CHANNEL);
 
         assertThat(meanwhile).containsExactly(BY_CALL);
+        assertThat(send(half)).as("with room again").isEqualTo(BY_CHANNEL);
         assertThat(openings).hasSize(1);
     }
 

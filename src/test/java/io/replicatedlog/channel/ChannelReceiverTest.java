@@ -13,13 +13,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,53 @@ class ChannelReceiverTest {
 
         assertThat(stored).extracting(Batch::encode).containsExactly(BATCH, BATCH);
         assertThat(answer.toByteArray()).isEqualTo(frames(EMPTY, Frames.of(STORED), Frames.of(STORED)));
+    }
+
+    @Test
+    void shouldWriteOverlappingBatchesBeforeItWaitsForTheDisk() throws IOException {
+        List<String> steps = new ArrayList<>();
+        Written answer = receiveOverlapping(batch -> {
+            long offset = batch.records().first();
+            steps.add("write " + offset);
+            return Optional.of(() -> {
+                steps.add("force " + offset);
+                return STORED;
+            });
+        });
+
+        assertThat(steps).containsExactly("write 0", "force 0", "write 1", "write 2", "force 1", "force 2");
+        assertThat(answer.toByteArray())
+                .isEqualTo(frames(EMPTY, Frames.of(STORED), Frames.of(STORED), Frames.of(STORED)));
+    }
+
+    /** The primary would take the next acknowledgement for that of the failed batch. */
+    @Test
+    void shouldAcknowledgeNothingAfterAnOverlappingBatchHasFailed() throws IOException {
+        Written answer = receiveOverlapping(batch -> Optional.of(() -> {
+            if (batch.records().first() == 1) {
+                throw new IllegalStateException("the disk has failed");
+            }
+            return STORED;
+        }));
+
+        assertThat(answer.toByteArray()).isEqualTo(frames(EMPTY, Frames.of(STORED)));
+    }
+
+    /** Receives three batches that were sent without an acknowledgement in between. Other threads run after the reader's end. */
+    private Written receiveOverlapping(Channels.Store store) throws IOException {
+        Map<UUID, Long> acknowledged = Map.of(STORED.node(), 0L);
+        byte[] sent = frames(
+                EMPTY,
+                Samples.batch(0, 10, acknowledged).encode(),
+                Samples.batch(1, 10, acknowledged).encode(),
+                Samples.batch(2, 10, acknowledged).encode());
+        Written answer = new Written();
+        Queue<Runnable> tasks = new ArrayDeque<>();
+        new ChannelReceiver(tasks::add).open(ID, primary(() -> new ByteArrayInputStream(sent)), answer, store);
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+        return answer;
     }
 
     @Test
@@ -117,13 +166,13 @@ class ChannelReceiverTest {
         assertThat(answer.isClosed).isTrue();
     }
 
-    private Optional<Acknowledgement> store(Batch batch) {
+    private Optional<Supplier<Acknowledgement>> store(Batch batch) {
         stored.add(batch);
-        return Optional.of(STORED);
+        return Optional.of(() -> STORED);
     }
 
     /** Runs a channel to its end, which must close both calls. */
-    private Written receive(byte[] sent, Function<Batch, Optional<Acknowledgement>> store) throws IOException {
+    private Written receive(byte[] sent, Channels.Store store) throws IOException {
         Written answer = new Written();
         new ChannelReceiver(Runnable::run).open(ID, primary(() -> new ByteArrayInputStream(sent)), answer, store);
         assertThat(answer.isClosed).isTrue();

@@ -1,7 +1,7 @@
 package io.replicatedlog.channel;
 
 import io.replicatedlog.identity.Epoch;
-import io.replicatedlog.log.InMemoryLog;
+import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Batch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,22 +18,24 @@ final class Samples {
     private Samples() {}
 
     static Batch batch(int messageBytes) {
-        InMemoryLog log = new InMemoryLog(2L * messageBytes + 1_000);
-        log.append(1, 0, new byte[0], List.of(new byte[messageBytes]));
+        return batch(0, messageBytes, Map.of());
+    }
+
+    static Batch batch(long offset, int messageBytes, Map<UUID, Long> acknowledged) {
         return new Batch(
                 new Epoch(new UUID(0, 1), 1),
                 0,
                 0,
                 0,
-                1,
+                offset + 1,
                 0,
-                Map.of(),
+                acknowledged,
                 0,
                 new UUID(0, 2),
                 URI.create("http://primary:8080"),
                 Optional.empty(),
                 1,
-                log.read(0, 1, messageBytes));
+                Records.encode(offset, 1, 0, List.of(new byte[0]), List.of(new byte[messageBytes])));
     }
 
     static byte[] frames(byte[]... contents) {

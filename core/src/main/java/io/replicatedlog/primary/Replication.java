@@ -17,7 +17,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.runtime.RequestRefusedException;
-import io.replicatedlog.speed.CallSize;
+import io.replicatedlog.speed.CallLoad;
 import io.replicatedlog.speed.NodeSpeeds;
 import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.time.Clock;
@@ -280,8 +280,8 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     @Override
-    public void timed(Member member, long callMs, CallSize size, NodeTimes reported) {
-        speeds.noteCall(member, callMs, size, reported);
+    public void timed(Member member, long callMs, CallLoad load, NodeTimes reported) {
+        speeds.noteCall(member, callMs, load, reported);
     }
 
     @Override

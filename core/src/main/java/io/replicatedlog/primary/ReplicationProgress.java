@@ -1,7 +1,10 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.heartbeat.Health;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.CallSize;
+import io.replicatedlog.speed.CallLoad;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -10,9 +13,10 @@ import java.util.random.RandomGenerator;
  * The state of replication to one secondary: decides what to send next, and when. It stores no entries, only the next
  * offset, so a secondary that is a million entries behind costs no memory.
  *
- * <p>One call runs at a time: {@link #reserveCall} reserves it, and {@link #acknowledged}, {@link #failed},
- * {@link #steppedBack} or {@link #abandoned} ends it. Call {@link #reserveCall} whenever something may have changed: after an
- * append, the end of a call or a heartbeat, and at {@link #notBeforeMs}.
+ * <p>{@link #reserveCall} reserves a call, {@link #sent} notes its content, and {@link #acknowledged}, {@link #ignores},
+ * {@link #failed}, {@link #steppedBack} or {@link #abandoned} ends it. While a distant secondary keeps up, several calls are in flight:
+ * see {@link CallWindow}. Call {@link #reserveCall} whenever something may have changed: after an append, the start or end of a call
+ * or a heartbeat, and at {@link #notBeforeMs} and {@link #nextCallMs}.
  *
  * <p>Thread-safe: guarded by its own monitor. Times are milliseconds on one monotonic clock.
  */
@@ -73,7 +77,7 @@ public final class ReplicationProgress {
     private final RandomGenerator random;
 
     /**
-     * The next offset to send if {@link #positionKnown}, else the offset to probe. It starts at the end of the
+     * The secondary's end if {@link #positionKnown}, else the offset to probe. It starts at the end of the
      * primary's log: usually the secondary has the same log, and no entry is sent twice.
      */
     private long next = Long.MAX_VALUE;
@@ -83,14 +87,16 @@ public final class ReplicationProgress {
 
     private Health health = Health.SUSPECTED;
 
+    /** True from an acknowledgement until the next heartbeat. */
+    private boolean isHeard;
+
     /** A call is due in this round or a later one, even without entries. */
     private long wantedRound;
 
     /** The {@link #wantedRound} at the time of the last call. */
     private long calledRound;
 
-    /** The start of the running call; empty if none runs. */
-    private OptionalLong callSinceMs = OptionalLong.empty();
+    private final CallWindow window;
 
     /** The earliest time of the next call. */
     private long notBeforeMs = Long.MIN_VALUE;
@@ -120,10 +126,7 @@ public final class ReplicationProgress {
         this.backoff = backoff;
         this.random = random;
         this.size = new CallSize(limits.maxBytes());
-    }
-
-    int maxBatchBytes() {
-        return limits.maxBytes();
+        this.window = new CallWindow(new LinkPace(limits.maxBytes()));
     }
 
     /**
@@ -132,8 +135,13 @@ public final class ReplicationProgress {
      * @param end the end of the primary's log
      */
     public synchronized Optional<Call> reserveCall(long nowMs, long end) {
-        if (callSinceMs.isPresent() || health == Health.UNHEALTHY || nowMs < notBeforeMs) {
+        if (health == Health.UNHEALTHY || nowMs < notBeforeMs) {
             return Optional.empty();
+        }
+        if (!window.isEmpty()) {
+            return nowMs >= nextCallMs(end).orElse(Long.MAX_VALUE)
+                    ? claim(nowMs, new Call(window.nextOffset(), limits.maxEntries(), size.bytes()))
+                    : Optional.empty();
         }
         if (!positionKnown) {
             return claim(nowMs, new Call(Math.min(next, end), 0, 0));
@@ -145,9 +153,25 @@ public final class ReplicationProgress {
         return isHeartbeatDue ? claim(nowMs, new Call(end, 0, 0)) : Optional.empty();
     }
 
+    /** The time at which a call with the unsent entries may join those in flight; empty if there are none, or they must wait. */
+    synchronized OptionalLong nextCallMs(long end) {
+        boolean isWanted = positionKnown && health != Health.UNHEALTHY && window.nextOffset() < end;
+        return isWanted ? window.nextCallMs() : OptionalLong.empty();
+    }
+
+    /** Notes the records of the call that was reserved last. No other call is reserved before. */
+    synchronized CallLoad sent(long nowMs, Records records) {
+        return window.sent(nowMs, records.end(), records.sizeInBytes());
+    }
+
+    /** Returns whether a call has joined others that are still in flight. */
+    synchronized boolean overlaps(Call call) {
+        return window.overlaps(call);
+    }
+
     /** A call without entries, which reserves nothing; empty unless the secondary has the whole log, and no call runs. */
     synchronized Optional<Call> idleAt(long end) {
-        boolean isIdle = callSinceMs.isEmpty() && positionKnown && next == end && health != Health.UNHEALTHY;
+        boolean isIdle = window.isEmpty() && positionKnown && next == end && health != Health.UNHEALTHY;
         return isIdle ? Optional.of(new Call(end, 0, 0)) : Optional.empty();
     }
 
@@ -161,38 +185,59 @@ public final class ReplicationProgress {
         return heldEnd >= 0 && heldEnd <= end;
     }
 
+    /** Ends a call if there was a doubt since its start, and returns whether it did. Its result must then be ignored. */
+    synchronized boolean ignores(Call call) {
+        boolean isOutdated = window.isOutdated(call);
+        if (isOutdated) {
+            abandoned(call);
+        }
+        return isOutdated;
+    }
+
+    /** As {@link #ignores(Call)}, and also if a newer answer has overtaken this one. Another call then repeats its round. */
+    synchronized boolean ignores(long nowMs, Call call, Acknowledgement answer) {
+        if (ignores(call)) {
+            return true;
+        }
+        boolean isOvertaken = window.isOvertaken(call, answer);
+        if (isOvertaken) {
+            window.answered(nowMs, call);
+            calledRound = Math.min(calledRound, Math.max(0, wantedRound - 1));
+        }
+        return isOvertaken;
+    }
+
     /**
-     * Ends a call that was answered: the secondary holds everything below {@code heldEnd}. The failure count is reset
-     * once entries were accepted or none are left to send: a successful probe does not prove that a call with entries
-     * works.
-     *
-     * <p>After this the next call may start. Handle everything else in the answer before; otherwise the next answer
-     * could overtake it.
+     * Ends a call whose answer is not ignored. The failure count is reset once entries were accepted or none are left to send: a
+     * successful probe does not prove that a call with entries works.
      *
      * @param call from {@link #reserveCall}
-     * @param sent how many entries the call carried
+     * @param callNs the time from sending to the answer
      * @param end the end of the primary's log
      */
-    public synchronized Answer acknowledged(long nowMs, Call call, int sent, long heldEnd, long end) {
+    synchronized Answer acknowledged(long nowMs, Call call, Acknowledgement answer, long callNs, long end) {
+        long heldEnd = answer.end();
         if (!isPossible(heldEnd, end)) {
-            failed(nowMs, "the secondary claims to hold " + heldEnd + " entries, but the log has " + end, false);
+            failed(nowMs, call, "the secondary claims to hold " + heldEnd + " entries, but the log has " + end, false);
             return Answer.NOT_COUNTED;
         }
         overdueCalls = heldEnd > next ? 0 : overdueCalls;
         next = heldEnd;
-        if (sent > 0 && heldEnd == call.from()) {
-            failed(nowMs, "the secondary accepted none of " + sent + " entries from offset " + heldEnd + " on", false);
+        if (window.isRejected(call, answer)) {
+            failed(nowMs, call, "the secondary accepted none of the entries from offset " + heldEnd + " on", false);
             return Answer.NOT_COUNTED;
         }
-        if (sent > 0) {
-            size.succeeded(nowMs - callSinceMs.orElse(nowMs), limits.overdueMs() / TARGETS_PER_LIMIT);
+        boolean hasEntries = call.maxEntries() > 0;
+        if (hasEntries) {
+            size.succeeded(nowMs - window.sinceMs().orElse(nowMs), limits.overdueMs() / TARGETS_PER_LIMIT);
         }
-        callSinceMs = OptionalLong.empty();
+        window.acknowledged(nowMs, call, answer, callNs);
         lastAnswerMs = nowMs;
         acknowledgedMs = OptionalLong.of(nowMs);
         positionKnown = true;
+        isHeard = true;
         notBeforeMs = Long.MIN_VALUE;
-        if (sent > 0 || next == end) {
+        if (hasEntries || next == end) {
             failures = 0;
             lastError = null;
         }
@@ -206,11 +251,10 @@ public final class ReplicationProgress {
      *
      * @param tooMuch whether the call timed out or was refused as too large; then the next one is smaller
      */
-    public synchronized void failed(long nowMs, String error, boolean tooMuch) {
+    synchronized void failed(long nowMs, Call call, String error, boolean tooMuch) {
         boolean wasOverdue = isOverdue(nowMs);
         overdueCalls = Math.min(MAX_DOUBLINGS, overdueCalls + (wasOverdue ? 1 : 0));
-        callSinceMs = OptionalLong.empty();
-        positionKnown = false;
+        abandoned(call);
         catchingUp = true;
         failures = Math.min(failures + 1, Integer.MAX_VALUE - 1);
         lastError = error;
@@ -226,29 +270,30 @@ public final class ReplicationProgress {
      * @param call from {@link #reserveCall}
      * @param from the offset to probe next
      */
-    public synchronized void steppedBack(long nowMs, Call call, long from) {
+    synchronized void steppedBack(long nowMs, Call call, long from) {
         if (from >= call.from()) {
             failed(
                     nowMs,
+                    call,
                     "the secondary's log does not match before offset " + call.from() + ", and it names no lower one",
                     false);
             return;
         }
+        abandoned(call);
         next = from;
-        callSinceMs = OptionalLong.empty();
         lastAnswerMs = nowMs;
-        positionKnown = false;
         notBeforeMs = Long.MIN_VALUE;
     }
 
     /** Ends a call that was not sent, or whose answer is outdated. */
-    public synchronized void abandoned() {
-        callSinceMs = OptionalLong.empty();
+    synchronized void abandoned(Call call) {
+        window.lost(call);
         positionKnown = false;
     }
 
-    /** Starts again after a change of the log or the epoch. A running call continues. */
+    /** Starts again after a change of the log or the epoch. Running calls continue. */
     public synchronized void reset() {
+        window.restart();
         health = Health.SUSPECTED;
         next = Long.MAX_VALUE;
         acknowledgedMs = OptionalLong.empty();
@@ -260,13 +305,14 @@ public final class ReplicationProgress {
 
     /**
      * Updates the health from heartbeats. The first good heartbeat after others ends the backoff, because the secondary
-     * may have restarted.
+     * may have restarted. Its position stays known if it has just acknowledged a call, which counts as a heartbeat.
      */
     public synchronized void health(Health now) {
         if (now == Health.HEALTHY && health != Health.HEALTHY) {
             notBeforeMs = Long.MIN_VALUE;
-            positionKnown = false;
+            positionKnown = positionKnown && isHeard;
         }
+        isHeard = false;
         health = now;
     }
 
@@ -276,11 +322,11 @@ public final class ReplicationProgress {
     }
 
     /**
-     * Returns whether the running call has exceeded its time limit. A single large message cannot be split, and may need longer on a
+     * Returns whether the oldest call has exceeded its time limit. A single large message cannot be split, and may need longer on a
      * thin link, so each overdue call doubles the limit.
      */
     public synchronized boolean isOverdue(long nowMs) {
-        return callSinceMs.isPresent() && nowMs - callSinceMs.getAsLong() > limits.overdueMs() << overdueCalls;
+        return nowMs - window.sinceMs().orElse(nowMs) > limits.overdueMs() << overdueCalls;
     }
 
     /**
@@ -310,7 +356,7 @@ public final class ReplicationProgress {
     }
 
     private Optional<Call> claim(long nowMs, Call call) {
-        callSinceMs = OptionalLong.of(nowMs);
+        window.add(nowMs, call);
         calledRound = wantedRound;
         return Optional.of(call);
     }

@@ -17,7 +17,7 @@ import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReplicationRefusedException;
-import io.replicatedlog.speed.CallSize;
+import io.replicatedlog.speed.CallLoad;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Progress;
 import io.replicatedlog.time.RetryPause;
@@ -27,14 +27,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Logger;
 
 /**
- * Sends the log to one secondary. One task at a time makes the call that {@link ReplicationProgress} asks for, passes
- * the answer to the {@link PrimaryLog}, and then starts the next call.
+ * Sends the log to one secondary. A task makes the call that {@link ReplicationProgress} asks for, passes the answer to the
+ * {@link PrimaryLog}, and then starts the next call. Calls to a distant secondary overlap.
  *
- * <p>Thread-safe: its collaborators are; {@link #retry} is guarded by the monitor.
+ * <p>Thread-safe: its collaborators are. The monitor guards {@link #retry}, and makes the result of a call reach the progress and the
+ * log in one step, so that both see the results in the same order. It is not held while the listener runs.
  */
 public final class SecondaryReplicator {
 
@@ -56,6 +58,9 @@ public final class SecondaryReplicator {
     /** The committed offset in the last call. */
     private final AtomicLong told = new AtomicLong(-1);
 
+    /** Set while a timer waits for the time of the next overlapping call. */
+    private final AtomicBoolean isPacing = new AtomicBoolean();
+
     /** Cancels the next attempt after a failure. Guarded by the monitor. */
     private Runnable retry = () -> {};
 
@@ -67,6 +72,13 @@ public final class SecondaryReplicator {
 
     /** Set from any refusal until the next acknowledgement. */
     private volatile boolean isRefusing;
+
+    /** @param round in which the batch was read */
+    private record Sent(ReplicationProgress.Call call, Batch batch, long round, CallLoad load) {}
+
+    /** An answer that was not ignored, with the state before it. */
+    private record Counted(
+            ReplicationProgress.Answer answer, boolean isPossible, long heldBefore, int failuresBefore) {}
 
     /** Metrics of the calls to one secondary. Thread-safe. */
     public interface Meters {
@@ -94,7 +106,7 @@ public final class SecondaryReplicator {
         void acknowledged(Member member);
 
         /** A call has been acknowledged with the secondary's own times. */
-        default void timed(Member member, long callMs, CallSize size, NodeTimes reported) {}
+        default void timed(Member member, long callMs, CallLoad load, NodeTimes reported) {}
 
         default void timedOut(Member member, long callMs) {}
 
@@ -111,11 +123,19 @@ public final class SecondaryReplicator {
     /**
      * Services that all replicators of a node share.
      *
+     * @param executor runs the tasks
+     * @param overlapping waits for the answers to calls that overlap, so that a secondary blocks at most one task
      * @param ids detects one node under two URLs
      * @param traces of the appends in a call
      */
     public record Services(
-            Executor executor, Scheduler scheduler, Clock clock, NodeIds ids, Tracing traces, Listener listener) {}
+            Executor executor,
+            Executor overlapping,
+            Scheduler scheduler,
+            Clock clock,
+            NodeIds ids,
+            Tracing traces,
+            Listener listener) {}
 
     /**
      * @param maxGatherNs how long a call with entries may wait for more of them, in nanoseconds
@@ -149,9 +169,25 @@ public final class SecondaryReplicator {
     public void wake() {
         progress.want(log.round());
         // Without an epoch there is nothing to send; the next epoch wakes the replicators.
-        log.currentEpoch()
-                .flatMap(currentEpoch -> progress.reserveCall(nowMs(), log.end()))
-                .ifPresent(this::start);
+        if (log.currentEpoch().isPresent()) {
+            progress.reserveCall(nowMs(), log.end()).ifPresentOrElse(this::start, this::wakeForNextCall);
+        }
+    }
+
+    private void wakeForNextCall() {
+        OptionalLong dueMs = progress.nextCallMs(log.end());
+        if (dueMs.isPresent() && isPacing.compareAndSet(false, true)) {
+            try {
+                services.scheduler().after(Math.max(1, dueMs.getAsLong() - nowMs()), () -> {
+                    isPacing.set(false);
+                    wake();
+                });
+            } catch (RuntimeException | Error e) {
+                BrokenClasses.check(e);
+                isPacing.set(false);
+                LOG.log(FINE, "Cannot schedule the next call; the next append or answer starts it", e);
+            }
+        }
     }
 
     /** As {@link #wake}, after the appends of a request. */
@@ -256,73 +292,85 @@ public final class SecondaryReplicator {
     }
 
     private void run(ReplicationProgress.Call call) {
-        try {
+        orFail(call, Optional.empty(), () -> {
             if (call.maxEntries() > 0) {
                 batchDelay.await(log.end() - call.from());
             }
             long round = log.round(); // read before the batch, so the call surely belongs to this round or a later one
             Batch batch = log.read(member, call);
             if (batch == null) {
-                progress.abandoned();
-                wake();
+                abandon(call);
                 return;
             }
-            send(call, batch, round);
+            told.set(batch.committed());
+            Sent sent = new Sent(call, batch, round, progress.sent(nowMs(), batch.records()));
+            wake();
+            if (!progress.overlaps(call) || !handOver(sent)) {
+                send(sent);
+            }
+        });
+    }
+
+    /** Fails the call if a step throws. Also for an Error: otherwise this call would never end, and replication would stop for ever. */
+    private void orFail(ReplicationProgress.Call call, Optional<Batch> batch, Runnable step) {
+        try {
+            step.run();
         } catch (RuntimeException | Error e) {
             BrokenClasses.check(e);
-            // Also an Error: otherwise this call would never end, and replication would stop for ever.
-            failed(call, Optional.empty(), e);
+            failed(call, batch, e);
         }
     }
 
-    private void send(ReplicationProgress.Call call, Batch batch, long round) {
+    /** @return false if no thread is free */
+    private boolean handOver(Sent sent) {
+        try {
+            services.overlapping().execute(() -> orFail(sent.call(), Optional.empty(), () -> send(sent)));
+            return true;
+        } catch (RuntimeException | Error e) { // also an Error: the system may be out of threads
+            BrokenClasses.check(e);
+            return false;
+        }
+    }
+
+    private void send(Sent sent) {
+        Batch batch = sent.batch();
         int count = batch.records().count();
-        told.set(batch.committed());
         long startNs = services.clock().nanoTime();
-        // A real peer blocks this task until the secondary has answered. A simulated one answers later.
+        // A real peer blocks this thread until the secondary has answered. A simulated one answers later.
         Failure.staged(() -> services.traces()
                         .inReplicationSpan(
                                 log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))
-                .whenComplete(checked((acknowledgement, failure) -> {
+                .whenComplete(checked((answer, failure) -> orFail(sent.call(), Optional.of(batch), () -> {
                     long tookNs = services.clock().nanoTime() - startNs;
-                    if (failure == null && count > 0) {
-                        meters.acknowledged(count, tookNs);
-                    }
+                    measure(sent, tookNs, answer, failure);
                     if (failure == null) {
-                        CallSize size = CallSize.of(batch.records().sizeInBytes(), progress.maxBatchBytes());
-                        acknowledgement
-                                .times()
-                                .ifPresent(times -> services.listener().timed(member, tookNs / 1_000_000, size, times));
-                    } else if (Failure.isTimeout(Failure.unwrap(failure))) {
-                        services.listener().timedOut(member, tookNs / 1_000_000);
+                        answered(sent, answer, tookNs);
+                    } else {
+                        failed(sent.call(), Optional.of(batch), Failure.unwrap(failure));
                     }
-                    ended(call, batch, round, acknowledgement, failure);
-                }));
+                })));
     }
 
-    private void ended(
-            ReplicationProgress.Call call,
-            Batch batch,
-            long round,
-            Acknowledgement acknowledgement,
-            Throwable failure) {
-        try {
-            if (failure != null) {
-                failed(call, Optional.of(batch), Failure.unwrap(failure));
-            } else {
-                answered(call, batch, round, acknowledgement);
+    private void measure(Sent sent, long tookNs, Acknowledgement answer, Throwable failure) {
+        if (failure == null) {
+            if (!sent.batch().records().isEmpty()) {
+                meters.acknowledged(sent.batch().records().count(), tookNs);
             }
-        } catch (RuntimeException | Error e) {
-            BrokenClasses.check(e);
-            failed(call, Optional.of(batch), e);
+            answer.times()
+                    .ifPresent(times -> services.listener().timed(member, tookNs / 1_000_000, sent.load(), times));
+        } else if (Failure.isTimeout(Failure.unwrap(failure))) {
+            services.listener().timedOut(member, tookNs / 1_000_000);
         }
     }
 
-    /**
-     * Passes the answer to the waiting clients first. {@link ReplicationProgress#acknowledged} then allows the next
-     * call, whose answer may arrive on another thread at once.
-     */
-    private void answered(ReplicationProgress.Call call, Batch batch, long round, Acknowledgement answer) {
+    private void abandon(ReplicationProgress.Call call) {
+        synchronized (this) {
+            progress.abandoned(call);
+        }
+        wake();
+    }
+
+    private void answered(Sent sent, Acknowledgement answer, long tookNs) {
         Optional<Member> alias = services.ids().claim(member, answer.node());
         if (alias.isPresent()) {
             throw new NotAcknowledgedException(
@@ -330,10 +378,30 @@ public final class SecondaryReplicator {
                             + ", which counts once; remove one of the two URLs from the configuration",
                     false);
         }
+        Batch batch = sent.batch();
         if (!log.currentEpoch().equals(Optional.of(batch.currentEpoch()))) {
-            progress.abandoned();
-            wake();
+            abandon(sent.call());
             return;
+        }
+        Optional<Counted> counted = count(sent, answer, tookNs);
+        if (counted.isPresent()) {
+            if (counted.get().isPossible()) {
+                services.listener().acknowledged(member);
+            }
+            report(batch, answer.end(), counted.get());
+            if (counted.get().answer() == ReplicationProgress.Answer.NOT_COUNTED) {
+                tryAgain();
+                return;
+            }
+        }
+        wake();
+        services.listener().callEnded(this);
+    }
+
+    /** Passes an answer to the waiting clients, and then ends its call. Returns empty if the answer is ignored. */
+    private synchronized Optional<Counted> count(Sent sent, Acknowledgement answer, long tookNs) {
+        if (progress.ignores(nowMs(), sent.call(), answer)) {
+            return Optional.empty();
         }
         long end = log.end();
         long heldBefore = 0;
@@ -342,23 +410,16 @@ public final class SecondaryReplicator {
         if (isPossible) {
             offersToLead = answer.offersToLead();
             isRefusing = false;
-            isDiverged = isDiverged && answer.end() < batch.start();
-            heldBefore = log.acknowledge(member, batch.currentEpoch(), round, answer);
-            services.listener().acknowledged(member);
+            isDiverged = isDiverged && answer.end() < sent.batch().start();
+            heldBefore = log.acknowledge(member, sent.batch().currentEpoch(), sent.round(), answer);
         }
-        ReplicationProgress.Answer counted =
-                progress.acknowledged(nowMs(), call, batch.records().count(), answer.end(), end);
-        report(batch, answer.end(), heldBefore, counted, failuresBefore);
-        if (counted == ReplicationProgress.Answer.NOT_COUNTED) {
-            tryAgain();
-        } else {
-            wake();
-            services.listener().callEnded(this);
-        }
+        ReplicationProgress.Answer meaning = progress.acknowledged(nowMs(), sent.call(), answer, tookNs, end);
+        return Optional.of(new Counted(meaning, isPossible, heldBefore, failuresBefore));
     }
 
-    private void report(
-            Batch batch, long heldEnd, long heldBefore, ReplicationProgress.Answer counted, int failuresBefore) {
+    private void report(Batch batch, long heldEnd, Counted counted) {
+        long heldBefore = counted.heldBefore();
+        int failuresBefore = counted.failuresBefore();
         if (catchUp.update(nowMs(), log.end() - heldEnd)
                 && (catchUp.remainingSeconds().isPresent() || stalledLines.tryAttempt())) {
             LOG.info("Replication to " + member + " is catching up: " + catchUp.describe());
@@ -367,7 +428,7 @@ public final class SecondaryReplicator {
             LOG.warning("Secondary " + member + " lost data: it holds " + heldEnd + " entries, but had acknowledged "
                     + heldBefore + "; the primary sends the rest again");
         }
-        if (counted == ReplicationProgress.Answer.CAUGHT_UP) {
+        if (counted.answer() == ReplicationProgress.Answer.CAUGHT_UP) {
             LOG.info(() -> "Replication to " + member + " has caught up at offset " + heldEnd
                     + (failuresBefore > 0 ? ", after " + failuresBefore + " failed calls in a row" : ""));
         } else {
@@ -380,25 +441,38 @@ public final class SecondaryReplicator {
 
     /** @param sent empty if the call failed before it was sent */
     private void failed(ReplicationProgress.Call call, Optional<Batch> sent, Throwable failure) {
+        boolean waits = countFailure(call, sent, failure);
+        if (sent.isPresent() && failure instanceof ReplicationRefusedException refused) {
+            refused(sent.get(), refused);
+        }
+        if (waits) {
+            tryAgain();
+        } else {
+            wake();
+        }
+    }
+
+    /** Ends a failed call, and returns whether the next one has to wait. The calls of one window count as one failure. */
+    private synchronized boolean countFailure(ReplicationProgress.Call call, Optional<Batch> sent, Throwable failure) {
+        if (sent.isPresent() && failure instanceof ReplicationRefusedException refused) {
+            isDiverged = refused.reason() == ReplicationRefusedException.Reason.DIVERGED;
+            isRefusing = true;
+            log.refused(member, sent.get().currentEpoch());
+        }
+        if (progress.ignores(call)) {
+            return false;
+        }
         if (sent.isPresent() && failure instanceof MismatchException differs) {
             LOG.fine(() -> member + "'s log differs before offset " + call.from());
             log.differs(member, sent.get().currentEpoch(), differs.end());
             progress.steppedBack(nowMs(), call, log.stepBack(call, differs));
-            if (progress.notBeforeMs() > nowMs()) {
-                tryAgain();
-            } else {
-                wake();
-            }
-            return;
-        }
-        if (sent.isPresent() && failure instanceof ReplicationRefusedException refused) {
-            refused(sent.get(), refused);
+            return progress.notBeforeMs() > nowMs();
         }
         boolean tooMuch =
                 Failure.isTimeout(failure) || failure instanceof NotAcknowledgedException answer && answer.isTooLarge();
-        progress.failed(nowMs(), Failure.describe(failure), tooMuch && call.maxEntries() > 0);
+        progress.failed(nowMs(), call, Failure.describe(failure), tooMuch && call.maxEntries() > 0);
         LOG.log(FINE, failure, () -> "Replicate call to " + member + " failed");
-        tryAgain();
+        return true;
     }
 
     /** Ends the epoch first if the secondary knows a higher one of the same log. */
@@ -409,9 +483,6 @@ public final class SecondaryReplicator {
                 && refused.currentEpoch()
                         .map(followed -> followed.logId().equals(current.logId()))
                         .orElse(true);
-        isDiverged = refused.reason() == ReplicationRefusedException.Reason.DIVERGED;
-        isRefusing = true;
-        log.refused(member, current);
         if (isOver && log.stepDown(current, "Another primary has started epoch " + refused.epoch() + " of this log")) {
             services.listener().fenced(current, refused);
         } else {

@@ -17,9 +17,17 @@ final class FsyncTime {
         this.clock = clock;
     }
 
-    /** Forces the log. A force that has nothing to write says nothing about the disk. */
-    void force(Log log, boolean hasEntries) {
-        if (!hasEntries || log.durable() >= log.end()) {
+    /**
+     * Forces the log. A force that has nothing to write says nothing about the disk.
+     *
+     * @param writtenEnd of the batch, which does not wait for later ones if an fsync has covered it already
+     */
+    void force(Log log, boolean hasEntries, long writtenEnd) {
+        long durable = log.durable();
+        if (hasEntries && durable >= writtenEnd && durable < log.end()) {
+            return;
+        }
+        if (!hasEntries || durable >= log.end()) {
             log.force();
             return;
         }

@@ -108,8 +108,8 @@ final class MatchedLog {
             try {
                 appendBuffered();
             } catch (LogFullException e) {
-                // Drops the buffered entry, which must not fail the batch that was stored before. The primary sends the
-                // entry again; that call fails and reports the full disk.
+                // Drops the buffered records, which must not fail the batch that was stored before. The primary sends
+                // them again; that call fails and reports the full disk.
             }
         }
         matched = Math.max(matched, records.end());
@@ -118,31 +118,31 @@ final class MatchedLog {
     /** Appends an entry at the end of this log, buffers one after a gap, and skips one that this log has. */
     void append(Entry entry) {
         if (entry.offset() == log.end()) {
-            appendNext(entry);
+            appendNext(encoded(entry));
             appendBuffered();
         } else if (entry.offset() > log.end()) {
-            reorderBuffer.add(entry);
+            reorderBuffer.add(encoded(entry));
         }
     }
 
     /** Buffers records that leave a gap after the end of this log. */
     void buffer(Records records) {
-        records.forEach(reorderBuffer::add);
+        reorderBuffer.add(records);
     }
 
     private void appendBuffered() {
-        for (Optional<Entry> next = reorderBuffer.take(log.end());
+        for (Optional<Records> next = reorderBuffer.take(log.end());
                 next.isPresent();
                 next = reorderBuffer.take(log.end())) {
             appendNext(next.get());
         }
     }
 
-    /** Appends an entry unless its epoch is lower than that of the entry before, which makes it outdated. */
-    private void appendNext(Entry entry) {
-        if (entry.epoch() >= log.epochBefore(entry.offset())) {
+    /** Appends records unless their epoch is lower than that of the entry before, which makes them outdated. */
+    private void appendNext(Records records) {
+        if (records.epochAt(records.first()) >= log.epochBefore(records.first())) {
             boolean isMatched = matched == log.end();
-            log.append(encoded(entry));
+            log.append(records);
             matched = isMatched ? log.end() : matched;
         }
     }

@@ -1,30 +1,31 @@
 package io.replicatedlog.secondary;
 
-import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.log.Records;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A bounded buffer of entries that arrived out of order. Buffered entries are neither readable nor acknowledged.
- * Dropping one is safe, because its sender sends it again; so any size is correct.
+ * A bounded buffer of batches that arrived out of order. Buffered entries are neither readable nor acknowledged.
+ * Dropping a batch is safe, because its sender sends it again; so any size is correct.
  *
- * <p>A full buffer drops the entry with the highest offset first, because lower ones are needed sooner.
+ * <p>A full buffer drops the batch with the highest offset first, because lower ones are needed sooner.
  *
  * <p>Not thread-safe: guarded by the monitor of the {@link Replica}, except for {@link #size}.
  */
 final class ReorderBuffer {
 
+    /** The approximate heap size of the objects around the records of a batch. */
+    private static final int OVERHEAD_BYTES = 512;
+
     private final int maxEntries;
     private final int maxBytes;
 
-    /** The buffered entries by offset. */
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
+    /** The buffered batches by their first offset. They may overlap. */
+    private final TreeMap<Long, Records> batches = new TreeMap<>();
 
-    /** The sum of {@link #size} over {@link #entries}. */
     private long bytes;
 
-    /** The number of {@link #entries}, for readers without the monitor. */
+    /** The number of entries in {@link #batches}, also for readers without the monitor. */
     private volatile int size;
 
     ReorderBuffer(int maxEntries, int maxBytes) {
@@ -33,38 +34,42 @@ final class ReorderBuffer {
     }
 
     /**
-     * Buffers an entry if it fits. Of two entries with the same offset the one with the higher epoch stays, else the
-     * first.
+     * Buffers records if they fit. Of two batches with the same first offset the one with the higher epoch stays, else the
+     * longer, else the first.
      */
-    void add(Entry entry) {
-        Entry held = entries.get(entry.offset());
-        if (held != null && held.epoch() >= entry.epoch()) {
+    void add(Records records) {
+        Records held = batches.get(records.first());
+        if (records.isEmpty() || held != null && !replaces(records, held)) {
             return;
         }
         if (held != null) {
-            remove(held.offset());
+            remove(held.first());
         }
-        entries.put(entry.offset(), entry);
-        bytes += size(entry);
-        while (entries.size() > maxEntries || bytes > maxBytes) {
-            remove(entries.lastKey());
+        batches.put(records.first(), records);
+        count(records, 1);
+        while (size > maxEntries || bytes > maxBytes) {
+            remove(batches.lastKey());
         }
-        size = entries.size();
     }
 
-    /** Removes and returns the entry at {@code end}, if it is buffered, and drops all entries below. */
-    Optional<Entry> take(long end) {
-        while (!entries.isEmpty() && entries.firstKey() < end) {
-            remove(entries.firstKey());
+    private static boolean replaces(Records records, Records held) {
+        int byEpoch = Long.compare(records.epochAt(records.first()), held.epochAt(held.first()));
+        return byEpoch > 0 || byEpoch == 0 && records.count() > held.count();
+    }
+
+    /** Removes and returns the records of one batch from {@code end} on, if any are buffered, and drops those below. */
+    Optional<Records> take(long end) {
+        while (!batches.isEmpty() && batches.firstKey() <= end) {
+            Records lowest = remove(batches.firstKey());
+            if (lowest.end() > end) {
+                return Optional.of(lowest.from(end));
+            }
         }
-        Optional<Entry> next = Optional.ofNullable(entries.get(end));
-        next.ifPresent(entry -> remove(end));
-        size = entries.size();
-        return next;
+        return Optional.empty();
     }
 
     void clear() {
-        entries.clear();
+        batches.clear();
         bytes = 0;
         size = 0;
     }
@@ -73,14 +78,14 @@ final class ReorderBuffer {
         return size;
     }
 
-    private void remove(long offset) {
-        bytes -= size(entries.remove(offset));
+    private Records remove(long first) {
+        Records removed = batches.remove(first);
+        count(removed, -1);
+        return removed;
     }
 
-    /** The approximate heap size of an entry: at most two bytes a character, and its objects. */
-    private static long size(Entry entry) {
-        return RecordFormat.HEADER_BYTES
-                + 128L
-                + 2L * (entry.key().length() + entry.message().length());
+    private void count(Records records, int sign) {
+        size += sign * records.count();
+        bytes += sign * (OVERHEAD_BYTES + (long) records.sizeInBytes());
     }
 }

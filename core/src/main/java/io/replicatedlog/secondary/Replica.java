@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
@@ -170,6 +171,9 @@ public final class Replica {
      */
     public record ReorderBounds(int entries, int bytes) {}
 
+    /** @param end of the log once the batch was in it */
+    private record Written(Caller caller, long incarnation, long committedBefore, long end) {}
+
     /**
      * @param log written by this object alone, except during an epoch of this node
      * @param store keeps the vote, and the epoch that this node follows
@@ -216,17 +220,30 @@ public final class Replica {
      * @throws StorageException if the entries could not be made durable, or the storage was reopened meanwhile
      */
     public Acknowledgement receive(Batch batch) {
+        return write(batch).get();
+    }
+
+    /**
+     * The first half of {@link #receive}, which does not wait for an fsync of the entries.
+     *
+     * @return the second half; call it once, on any thread. One fsync covers all batches that were written before it
+     */
+    public Supplier<Acknowledgement> write(Batch batch) {
         long arrivedMs = clock.nowMs();
         Status before = status();
-        Acknowledgement acknowledgement;
+        Written written;
         try {
-            acknowledgement = storeBatch(batch);
+            written = append(batch);
         } catch (ReplicationRefusedException e) {
             if (e.reason() == ReplicationRefusedException.Reason.DIVERGED) {
                 listener.diverged(batch.currentEpoch(), e.getMessage());
             }
             throw e;
         }
+        return () -> answer(batch, force(batch, written), before, arrivedMs);
+    }
+
+    private Acknowledgement answer(Batch batch, Acknowledgement acknowledgement, Status before, long arrivedMs) {
         if (acknowledgement.end() >= Math.max(batch.start(), committed.get())) {
             listener.agrees();
         }
@@ -250,14 +267,13 @@ public final class Replica {
     }
 
     /** The steps are those of the receiver of AppendEntries (Ongaro and Ousterhout, 2014, figure 2). */
-    private Acknowledgement storeBatch(Batch batch) {
+    private Written append(Batch batch) {
         requireResponsive.run();
         Caller caller = Caller.of(batch);
-        long incarnation;
         long committedBefore = committed.get();
         synchronized (this) {
             matchedLog.requireReadable();
-            incarnation = matchedLog.noticeReopening();
+            long incarnation = matchedLog.noticeReopening();
 
             detectLostEpoch(batch);
             // Refuse a batch of an earlier epoch, of another log, or of a node that is not the primary of its epoch.
@@ -306,10 +322,16 @@ public final class Replica {
             if (batch.committed() <= Math.min(matchedLog.matched(), log.durable())) {
                 committed.raise(wholeAppendsOf(batch));
             }
+            return new Written(caller, incarnation, committedBefore, log.end());
         }
+    }
+
+    private Acknowledgement force(Batch batch, Written written) {
+        Caller caller = written.caller();
+        long incarnation = written.incarnation();
 
         // Force without the monitor, so that votes and other batches do not wait for the disk.
-        fsyncTime.force(log, !batch.records().isEmpty());
+        fsyncTime.force(log, !batch.records().isEmpty(), written.end());
 
         synchronized (this) {
             // Acknowledge what is durable and matches, unless the storage was reopened or the epoch ended meanwhile.
@@ -318,7 +340,7 @@ public final class Replica {
             epochGuard.check(caller, log.end());
             long end = Math.min(matchedLog.matched(), durable);
             committed.raise(CommittedOffset.within(log, end, wholeAppendsOf(batch)));
-            boolean isIdle = batch.records().isEmpty() && committed.get() == committedBefore;
+            boolean isIdle = batch.records().isEmpty() && committed.get() == written.committedBefore();
             Identity identity = storeProgress(batch, end, incarnation, isIdle);
             matchedLog.trim(batch.logStart(), end, listener::trims);
             return new Acknowledgement(

@@ -204,7 +204,7 @@ public final class NodeConfigReader {
                         Math.min(MIB, maxRequestBytes - 4096),
                         1,
                         NodeConfig.MAX_MESSAGE_BYTES),
-                number("replicatedlog.max-held-back-entries", 10_000, 0, 1_000_000),
+                number("replicatedlog.max-held-back-entries", 100_000, 0, 1_000_000),
                 number("replicatedlog.max-held-back-bytes", 16 * MIB, 0, 1024 * MIB),
                 backoffBaseMs,
                 number("replicatedlog.backoff-cap-ms", Math.max(2_000, backoffBaseMs), backoffBaseMs, 600_000),

@@ -56,13 +56,13 @@ public final class NodeSpeeds {
     }
 
     /** Notes an acknowledged call. */
-    public synchronized void noteCall(Member secondary, long callMs, CallSize size, NodeTimes reported) {
+    public synchronized void noteCall(Member secondary, long callMs, CallLoad load, NodeTimes reported) {
         long nowMs = clock.nowMs();
         of(secondary, Cause.PROCESS).add(nowMs, reported.pauseMs());
-        if (size != CallSize.BULK) {
+        if (load != CallLoad.BULK) {
             of(secondary, Cause.NETWORK).add(nowMs, Math.max(0, callMs - reported.storeMs()));
         }
-        if (size != CallSize.EMPTY || reported.storeMs() > MARGIN_MS) {
+        if (load != CallLoad.EMPTY || reported.storeMs() > MARGIN_MS) {
             of(secondary, Cause.DISK).add(nowMs, reported.fsyncMs());
         }
         if (reported.peersMs() != NodeTimes.UNKNOWN) {

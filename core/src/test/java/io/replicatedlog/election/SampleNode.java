@@ -155,7 +155,8 @@ final class SampleNode {
                                 new Random(1)),
                         0,
                         100,
-                        new SecondaryReplicator.Services(this::execute, time, time, ids, Tracing.none(), listener),
+                        new SecondaryReplicator.Services(
+                                this::execute, this::execute, time, time, ids, Tracing.none(), listener),
                         SecondaryReplicator.Meters.NONE),
                 new Replication.Node(
                         self,

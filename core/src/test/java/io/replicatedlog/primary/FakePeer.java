@@ -14,6 +14,7 @@ final class FakePeer implements UnaskedPeer {
 
     private final UUID node;
     private final List<Batch> calls = new ArrayList<>();
+    private final List<CompletableFuture<Acknowledgement>> answers = new ArrayList<>();
     private CompletableFuture<Acknowledgement> underWay;
     private Throwable thrown;
     private int aborts;
@@ -30,6 +31,7 @@ final class FakePeer implements UnaskedPeer {
             throw error;
         }
         underWay = new CompletableFuture<>();
+        answers.add(underWay);
         return underWay;
     }
 
@@ -51,6 +53,11 @@ final class FakePeer implements UnaskedPeer {
     /** Answers the running call as a node that may lack acknowledged entries. */
     void answerIncomplete(long end, long refill) {
         end().complete(new Acknowledgement(node, end, refill));
+    }
+
+    /** The answer to any call that was sent, counted from 0. */
+    CompletableFuture<Acknowledgement> answerOf(int call) {
+        return answers.get(call);
     }
 
     /** Fails the running call. */

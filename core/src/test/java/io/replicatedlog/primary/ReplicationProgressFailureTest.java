@@ -1,5 +1,6 @@
 package io.replicatedlog.primary;
 
+import static io.replicatedlog.primary.SampleProgress.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Seeds;
@@ -22,11 +23,13 @@ class ReplicationProgressFailureTest {
     /** The virtual time, in milliseconds. */
     private long now = 1;
 
+    private Call running;
+
     @Test
     void shouldBackOffAfterAFailureAndThenProbe() {
         catchUp(5);
-        progress.reserveCall(2, 8).orElseThrow();
-        progress.failed(3, "refused", false);
+        running = progress.reserveCall(2, 8).orElseThrow();
+        progress.failed(3, running, "refused", false);
         long notBeforeMs = progress.notBeforeMs();
 
         assertThat(notBeforeMs).isBetween(3L, 53L);
@@ -41,8 +44,8 @@ class ReplicationProgressFailureTest {
             long now = 0;
             List<Long> delays = new ArrayList<>();
             for (int failures = 1; failures <= 30; failures++) {
-                failing.reserveCall(now, 1).orElseThrow();
-                failing.failed(now, "refused", false);
+                running = failing.reserveCall(now, 1).orElseThrow();
+                failing.failed(now, running, "refused", false);
                 long delayMs = failing.notBeforeMs() - now;
                 assertThat(delayMs).isBetween(0L, BACKOFF.boundMs(failures));
                 assertThat(failing.status(1).failures()).isEqualTo(failures);
@@ -57,9 +60,9 @@ class ReplicationProgressFailureTest {
     void shouldResetFailuresOnceEntriesAreAcknowledged() {
         failTimes(10);
         Call probe = sendWhenAllowed(8);
-        progress.acknowledged(now, probe, 0, 0, 8);
+        answer(progress, now, probe, 0, 0, 8);
         Call call = progress.reserveCall(now, 8).orElseThrow();
-        progress.acknowledged(now, call, 8, 8, 8);
+        answer(progress, now, call, 8, 8, 8);
 
         assertThat(progress.status(8))
                 .isEqualTo(new ReplicationProgress.Status(ReplicationProgress.State.CAUGHT_UP, 0, null));
@@ -70,7 +73,7 @@ class ReplicationProgressFailureTest {
         int failures = 0;
         for (long impossible : new long[] {-5, Long.MIN_VALUE, 9}) {
             Call call = sendWhenAllowed(8);
-            assertThat(progress.acknowledged(now, call, 0, impossible, 8)).isEqualTo(Answer.NOT_COUNTED);
+            assertThat(answer(progress, now, call, 0, impossible, 8)).isEqualTo(Answer.NOT_COUNTED);
             assertThat(progress.status(8).lastError()).contains("claims to hold " + impossible);
             assertThat(progress.status(8).failures()).isEqualTo(++failures);
         }
@@ -81,7 +84,7 @@ class ReplicationProgressFailureTest {
     void shouldResetFailuresOnceTheSecondaryHoldsAllEntries() {
         failTimes(3);
         Call probe = sendWhenAllowed(8);
-        progress.acknowledged(now, probe, 0, 8, 8);
+        answer(progress, now, probe, 0, 8, 8);
 
         assertThat(progress.status(8).failures()).isZero();
         assertThat(progress.status(8).lastError()).isNull();
@@ -92,12 +95,12 @@ class ReplicationProgressFailureTest {
     void shouldNotResetFailuresAfterASuccessfulProbe() {
         failTimes(5);
         Call probe = sendWhenAllowed(8);
-        progress.acknowledged(now, probe, 0, 0, 8);
+        answer(progress, now, probe, 0, 0, 8);
         assertThat(progress.status(8).failures()).isEqualTo(5);
         assertThat(progress.status(8).lastError()).isEqualTo("refused");
 
-        progress.reserveCall(now, 8).orElseThrow();
-        progress.failed(now, "refused", false);
+        running = progress.reserveCall(now, 8).orElseThrow();
+        progress.failed(now, running, "refused", false);
         assertThat(progress.status(8).failures()).isEqualTo(6);
     }
 
@@ -106,27 +109,28 @@ class ReplicationProgressFailureTest {
         catchUp(0);
         for (int failures = 1; failures <= 6; failures++) {
             Call call = progress.reserveCall(now, 8).orElseThrow();
-            assertThat(progress.acknowledged(now, call, 8, 0, 8)).isEqualTo(Answer.NOT_COUNTED);
+            assertThat(answer(progress, now, call, 8, 0, 8)).isEqualTo(Answer.NOT_COUNTED);
             assertThat(progress.status(8).failures()).isEqualTo(failures);
-            assertThat(progress.status(8).lastError()).contains("accepted none of 8");
+            assertThat(progress.status(8).lastError()).contains("accepted none of the entries");
             assertThat(progress.notBeforeMs()).isBetween(now, now + BACKOFF.boundMs(failures));
             Call probe = sendWhenAllowed(8);
             assertThat(probe.maxEntries()).isZero();
-            assertThat(progress.acknowledged(now, probe, 0, 0, 8)).isEqualTo(Answer.COUNTED);
+            assertThat(answer(progress, now, probe, 0, 0, 8)).isEqualTo(Answer.COUNTED);
         }
     }
 
     @Test
     void shouldSendHalfAsMuchAfterATimeoutAndTwiceAsMuchAfterASuccess() {
         catchUp(0);
-        sendEntries(8);
-        progress.failed(now, "refused", false);
-        assertThat(sendEntries(8).maxBytes()).as("after another failure").isEqualTo(MAX_BYTES);
+        running = sendEntries(8);
+        progress.failed(now, running, "refused", false);
+        running = sendEntries(8);
+        assertThat(running.maxBytes()).as("after another failure").isEqualTo(MAX_BYTES);
 
-        progress.failed(now, "timed out", true);
+        progress.failed(now, running, "timed out", true);
         Call half = sendEntries(8);
         assertThat(half.maxBytes()).isEqualTo(MAX_BYTES / 2);
-        progress.acknowledged(now, half, 1, 1, 8);
+        answer(progress, now, half, 1, 1, 8);
 
         assertThat(sendEntries(8).maxBytes()).isEqualTo(MAX_BYTES);
     }
@@ -193,7 +197,7 @@ class ReplicationProgressFailureTest {
         assertThat(progress.status(8).failures()).isZero();
         Call next = progress.reserveCall(1, 8).orElseThrow();
         assertThat(next).isEqualTo(new Call(5, 0, 0));
-        progress.acknowledged(2, next, 0, 5, 8);
+        answer(progress, 2, next, 0, 5, 8);
         assertThat(progress.reserveCall(2, 8)).hasValueSatisfying(call -> {
             assertThat(call.from()).isEqualTo(5);
             assertThat(call.maxEntries()).isPositive();
@@ -212,13 +216,13 @@ class ReplicationProgressFailureTest {
 
     private void catchUp(long end) {
         Call probe = progress.reserveCall(0, end).orElseThrow();
-        assertThat(progress.acknowledged(1, probe, 0, end, end)).isEqualTo(Answer.CAUGHT_UP);
+        assertThat(answer(progress, 1, probe, 0, end, end)).isEqualTo(Answer.CAUGHT_UP);
     }
 
     private void failTimes(int failures) {
         for (int i = 0; i < failures; i++) {
-            sendWhenAllowed(8);
-            progress.failed(now, "refused", false);
+            running = sendWhenAllowed(8);
+            progress.failed(now, running, "refused", false);
         }
     }
 
@@ -231,7 +235,7 @@ class ReplicationProgressFailureTest {
     private Call sendEntries(long end) {
         Call call = sendWhenAllowed(end);
         if (call.maxEntries() == 0) {
-            progress.acknowledged(now, call, 0, call.from(), end);
+            answer(progress, now, call, 0, call.from(), end);
             call = progress.reserveCall(now, end).orElseThrow();
         }
         assertThat(call.maxEntries()).isPositive();

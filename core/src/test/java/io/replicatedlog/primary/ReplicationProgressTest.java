@@ -1,5 +1,6 @@
 package io.replicatedlog.primary;
 
+import static io.replicatedlog.primary.SampleProgress.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.heartbeat.Health;
@@ -21,10 +22,11 @@ class ReplicationProgressTest {
             new Backoff(50, 2_000),
             new Random(1));
 
+    private Call running;
+
     @Test
     void shouldStartWithAProbeAtTheEndOfTheLog() {
         assertThat(progress.reserveCall(0, 0)).contains(PROBE);
-        progress.acknowledged(1, PROBE, 0, 0, 0);
 
         ReplicationProgress another =
                 new ReplicationProgress(new ReplicationProgress.Limits(1, 1, 1, 1), new Backoff(1, 1), new Random(1));
@@ -34,7 +36,7 @@ class ReplicationProgressTest {
     @Test
     void shouldSendEntriesFromTheAcknowledgedOffset() {
         Call probe = progress.reserveCall(0, 7).orElseThrow();
-        progress.acknowledged(1, probe, 0, 4, 7);
+        answer(progress, 1, probe, 0, 4, 7);
 
         assertThat(progress.reserveCall(1, 7)).contains(new Call(4, MAX_ENTRIES, MAX_BYTES));
     }
@@ -45,11 +47,11 @@ class ReplicationProgressTest {
         Call first = progress.reserveCall(10, 1).orElseThrow();
         assertThat(progress.reserveCall(11, 50)).as("one call at a time").isEmpty();
 
-        progress.acknowledged(12, first, 1, 1, 50);
+        answer(progress, 12, first, 1, 1, 50);
 
         Call second = progress.reserveCall(12, 50).orElseThrow();
         assertThat(second).isEqualTo(new Call(1, MAX_ENTRIES, MAX_BYTES));
-        progress.acknowledged(13, second, 49, 50, 50);
+        answer(progress, 13, second, 49, 50, 50);
         assertThat(progress.reserveCall(13, 50)).as("no entries are left").isEmpty();
     }
 
@@ -69,7 +71,7 @@ class ReplicationProgressTest {
         assertThat(probe).isEqualTo(new Call(5, 0, 0));
 
         progress.want(3);
-        progress.acknowledged(3, probe, 0, 5, 5);
+        answer(progress, 3, probe, 0, 5, 5);
         assertThat(progress.reserveCall(3, 5)).isEmpty();
 
         progress.want(4);
@@ -83,7 +85,7 @@ class ReplicationProgressTest {
         progress.want(1);
         assertThat(progress.reserveCall(2, 6)).as("one call at a time").isEmpty();
 
-        progress.acknowledged(3, call, 1, 6, 6);
+        answer(progress, 3, call, 1, 6, 6);
 
         assertThat(progress.reserveCall(3, 6)).contains(new Call(6, 0, 0));
     }
@@ -95,7 +97,7 @@ class ReplicationProgressTest {
         Call call = progress.reserveCall(2, 6).orElseThrow();
         assertThat(call.maxEntries()).isPositive();
 
-        progress.acknowledged(3, call, 1, 6, 6);
+        answer(progress, 3, call, 1, 6, 6);
 
         assertThat(progress.reserveCall(3, 6)).isEmpty();
     }
@@ -108,8 +110,8 @@ class ReplicationProgressTest {
         assertThat(progress.reserveCall(2, 5)).isEmpty();
 
         progress.health(Health.HEALTHY);
-        progress.reserveCall(2, 5).orElseThrow();
-        progress.failed(3, "no answer in time", false);
+        running = progress.reserveCall(2, 5).orElseThrow();
+        progress.failed(3, running, "no answer in time", false);
         progress.want(2);
         assertThat(progress.reserveCall(progress.notBeforeMs() - 1, 5)).isEmpty();
         assertThat(progress.reserveCall(progress.notBeforeMs(), 5)).isPresent();
@@ -120,7 +122,7 @@ class ReplicationProgressTest {
         catchUp(5);
         Call call = progress.reserveCall(2, 8).orElseThrow();
 
-        assertThat(progress.acknowledged(3, call, 3, 0, 8))
+        assertThat(answer(progress, 3, call, 3, 0, 8))
                 .as("the secondary is empty")
                 .isEqualTo(Answer.COUNTED);
 
@@ -132,7 +134,7 @@ class ReplicationProgressTest {
         catchUp(5);
         Call probe = progress.reserveCall(1_001, 5).orElseThrow();
 
-        progress.acknowledged(1_002, probe, 0, 2, 5);
+        answer(progress, 1_002, probe, 0, 2, 5);
 
         assertThat(progress.status(5).state()).isEqualTo(State.SENDING);
         assertThat(progress.reserveCall(1_002, 5)).contains(new Call(2, MAX_ENTRIES, MAX_BYTES));
@@ -141,20 +143,20 @@ class ReplicationProgressTest {
     @Test
     void shouldReportOnceThatTheSecondaryCaughtUp() {
         Call probe = progress.reserveCall(0, 2).orElseThrow();
-        assertThat(progress.acknowledged(1, probe, 0, 0, 2)).isEqualTo(Answer.COUNTED);
+        assertThat(answer(progress, 1, probe, 0, 0, 2)).isEqualTo(Answer.COUNTED);
         Call one = progress.reserveCall(1, 2).orElseThrow();
-        assertThat(progress.acknowledged(2, one, 1, 1, 2)).isEqualTo(Answer.COUNTED);
+        assertThat(answer(progress, 2, one, 1, 1, 2)).isEqualTo(Answer.COUNTED);
         Call two = progress.reserveCall(2, 2).orElseThrow();
-        assertThat(progress.acknowledged(3, two, 1, 2, 2)).isEqualTo(Answer.CAUGHT_UP);
+        assertThat(answer(progress, 3, two, 1, 2, 2)).isEqualTo(Answer.CAUGHT_UP);
         Call three = progress.reserveCall(3, 3).orElseThrow();
-        assertThat(progress.acknowledged(4, three, 1, 3, 3))
+        assertThat(answer(progress, 4, three, 1, 3, 3))
                 .as("the secondary never fell behind")
                 .isEqualTo(Answer.COUNTED);
 
-        progress.reserveCall(5, 4).orElseThrow();
-        progress.failed(6, "refused", false);
+        running = progress.reserveCall(5, 4).orElseThrow();
+        progress.failed(6, running, "refused", false);
         Call again = progress.reserveCall(10_000, 4).orElseThrow();
-        assertThat(progress.acknowledged(10_001, again, 0, 4, 4)).isEqualTo(Answer.CAUGHT_UP);
+        assertThat(answer(progress, 10_001, again, 0, 4, 4)).isEqualTo(Answer.CAUGHT_UP);
     }
 
     @Test
@@ -163,8 +165,8 @@ class ReplicationProgressTest {
         catchUp(3);
         assertThat(progress.status(3)).isEqualTo(new ReplicationProgress.Status(State.CAUGHT_UP, 0, null));
         assertThat(progress.status(4).state()).isEqualTo(State.SENDING);
-        progress.reserveCall(2, 4).orElseThrow();
-        progress.failed(3, "refused", false);
+        running = progress.reserveCall(2, 4).orElseThrow();
+        progress.failed(3, running, "refused", false);
         assertThat(progress.status(4)).isEqualTo(new ReplicationProgress.Status(State.BACKING_OFF, 1, "refused"));
         progress.health(Health.UNHEALTHY);
         assertThat(progress.status(4)).isEqualTo(new ReplicationProgress.Status(State.STOPPED, 1, "refused"));
@@ -177,7 +179,7 @@ class ReplicationProgressTest {
 
         assertThat(progress.isOverdue(6_010)).isFalse();
         assertThat(progress.isOverdue(6_011)).isTrue();
-        progress.acknowledged(7_000, probe, 0, 1, 1);
+        answer(progress, 7_000, probe, 0, 1, 1);
         assertThat(progress.isOverdue(1_000_000)).isFalse();
     }
 
@@ -185,7 +187,7 @@ class ReplicationProgressTest {
     void shouldWorkWithANegativeClock() {
         long now = -5_000_000;
         Call probe = progress.reserveCall(now, 1).orElseThrow();
-        progress.acknowledged(now + 1, probe, 0, 1, 1);
+        answer(progress, now + 1, probe, 0, 1, 1);
 
         assertThat(progress.reserveCall(now + 2, 1)).isEmpty();
         assertThat(progress.isOverdue(now + 2)).isFalse();
@@ -197,8 +199,9 @@ class ReplicationProgressTest {
         catchUp(5);
         progress.reset();
 
-        assertThat(progress.reserveCall(2, 0)).contains(PROBE);
-        progress.acknowledged(3, PROBE, 0, 0, 2);
+        Call probe = progress.reserveCall(2, 0).orElseThrow();
+        assertThat(probe).isEqualTo(PROBE);
+        answer(progress, 3, probe, 0, 0, 2);
         assertThat(progress.reserveCall(3, 2)).contains(new Call(0, MAX_ENTRIES, MAX_BYTES));
     }
 
@@ -218,11 +221,11 @@ class ReplicationProgressTest {
     @Test
     void shouldWaitForTheRunningCallWhenTheLogIsReplaced() {
         catchUp(5);
-        progress.reserveCall(2, 6).orElseThrow();
+        running = progress.reserveCall(2, 6).orElseThrow();
         progress.reset();
         assertThat(progress.reserveCall(3, 2)).isEmpty();
 
-        progress.abandoned();
+        progress.abandoned(running);
         assertThat(progress.reserveCall(4, 2)).contains(new Call(2, 0, 0));
         assertThat(progress.status(2).failures())
                 .as("a replaced log is no failure")
@@ -232,8 +235,8 @@ class ReplicationProgressTest {
     @Test
     void shouldNotProbeBeyondTheEndOfTheLog() {
         catchUp(5);
-        progress.reserveCall(2, 6).orElseThrow();
-        progress.abandoned();
+        running = progress.reserveCall(2, 6).orElseThrow();
+        progress.abandoned(running);
 
         assertThat(progress.reserveCall(3, 2)).contains(new Call(2, 0, 0));
     }
@@ -241,6 +244,6 @@ class ReplicationProgressTest {
     /** Reports at time 1 that the secondary holds everything below {@code end}, the end of the log. */
     private void catchUp(long end) {
         Call probe = progress.reserveCall(0, end).orElseThrow();
-        assertThat(progress.acknowledged(1, probe, 0, end, end)).isEqualTo(Answer.CAUGHT_UP);
+        assertThat(answer(progress, 1, probe, 0, end, end)).isEqualTo(Answer.CAUGHT_UP);
     }
 }

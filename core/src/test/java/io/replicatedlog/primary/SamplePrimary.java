@@ -54,6 +54,9 @@ public final class SamplePrimary {
     public final CommittedOffset committed;
     public final PrimaryLog primary;
 
+    /** The number of calls that replicators have handed to the executor for overlapping calls. */
+    int handedOver;
+
     public SamplePrimary(Log log) {
         this(log, IdentityStore.inMemory(NODE));
     }
@@ -108,8 +111,13 @@ public final class SamplePrimary {
                         new Random(1)),
                 0,
                 1_000,
-                new SecondaryReplicator.Services(executor, time, time, ids, Tracing.none(), listener),
+                new SecondaryReplicator.Services(executor, this::handOver, time, time, ids, Tracing.none(), listener),
                 meters);
+    }
+
+    private void handOver(Runnable call) {
+        handedOver++;
+        call.run();
     }
 
     /** Starts an epoch that needs no followers, and establishes it. */

@@ -1,9 +1,12 @@
 package io.replicatedlog.secondary;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Seeds;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Records;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +23,7 @@ class ReorderBufferTest {
         ReorderBuffer buffer = buffer(10, LARGE, entry(3), entry(2), entry(9));
 
         assertThat(buffer.take(1)).isEmpty();
-        assertThat(buffer.take(2)).contains(entry(2));
+        assertThat(buffer.take(2).map(Records::first)).contains(2L);
         assertThat(buffer.take(5)).isEmpty();
         assertThat(buffer.size()).isEqualTo(1);
     }
@@ -30,13 +33,29 @@ class ReorderBufferTest {
         ReorderBuffer buffer = buffer(
                 10,
                 LARGE,
-                new Entry(2, 2, 0, "", "middle"),
-                new Entry(2, 1, 0, "", "low"),
-                new Entry(2, 3, 0, "", "high"),
-                new Entry(2, 3, 0, "", "high again"));
+                records(2, 2, "middle"),
+                records(2, 1, "low"),
+                records(2, 3, "high"),
+                records(2, 3, "high again"));
 
         assertThat(buffer.size()).isEqualTo(1);
-        assertThat(buffer.take(2).map(Entry::message)).contains("high");
+        assertThat(buffer.take(2).map(records -> records.messageAt(2))).contains("high");
+    }
+
+    @Test
+    void shouldReturnOnlyTheMissingPartsOfBatchesThatOverlap() {
+        ReorderBuffer buffer = buffer(
+                20,
+                LARGE,
+                records(2, 1, "a"),
+                records(2, 1, "a", "b", "c"),
+                records(3, 1, "b"),
+                records(4, 1, "c", "d"));
+        assertThat(buffer.size()).isEqualTo(6);
+
+        assertThat(buffer.take(2).orElseThrow()).extracting(Entry::message).containsExactly("a", "b", "c");
+        assertThat(buffer.take(5).orElseThrow()).extracting(Entry::message).containsExactly("d");
+        assertThat(buffer.size()).isZero();
     }
 
     @Test
@@ -46,7 +65,7 @@ class ReorderBufferTest {
         assertThat(few.take(4)).isPresent();
         assertThat(few.take(5)).isPresent();
 
-        ReorderBuffer small = buffer(LARGE, 10_000, large(7, 2_000), large(6, 2_000), large(5, 4_000));
+        ReorderBuffer small = buffer(LARGE, 10_000, large(7, 4_000), large(6, 4_000), large(5, 8_000));
         assertThat(small.size()).isEqualTo(1);
         assertThat(small.take(5)).isPresent();
 
@@ -58,8 +77,8 @@ class ReorderBufferTest {
     void shouldFreeTheRoomOfRemovedAndReplacedEntries() {
         ReorderBuffer buffer = new ReorderBuffer(LARGE, 5_000);
         for (int round = 0; round < 100; round++) {
-            buffer.add(new Entry(2, 1, 0, "", "x".repeat(2_000)));
-            buffer.add(new Entry(2, 2, 0, "", "x".repeat(2_000)));
+            buffer.add(records(2, 1, "x".repeat(4_000)));
+            buffer.add(records(2, 2, "x".repeat(4_000)));
             assertThat(buffer.size()).as("round %d", round).isEqualTo(1);
             if (round % 3 == 0) {
                 assertThat(buffer.take(2)).isPresent();
@@ -78,40 +97,47 @@ class ReorderBufferTest {
         Seeds.each(1_000, random -> {
             int bound = 1 + random.nextInt(6);
             ReorderBuffer buffer = new ReorderBuffer(bound, LARGE);
-            TreeMap<Long, Entry> model = new TreeMap<>();
+            TreeMap<Long, Long> model = new TreeMap<>();
             for (int step = 0; step < 50; step++) {
                 long offset = random.nextInt(20);
                 if (random.nextInt(5) > 0) {
                     buffer.add(entry(offset));
-                    model.put(offset, entry(offset));
+                    model.put(offset, offset);
                     if (model.size() > bound) {
                         model.pollLastEntry();
                     }
                 } else {
                     model.headMap(offset).clear();
-                    assertThat(buffer.take(offset)).isEqualTo(Optional.ofNullable(model.remove(offset)));
+                    assertThat(buffer.take(offset).map(Records::first))
+                            .isEqualTo(Optional.ofNullable(model.remove(offset)));
                 }
                 assertThat(buffer.size()).isEqualTo(model.size());
             }
-            List<Entry> rest = new ArrayList<>();
+            List<Long> rest = new ArrayList<>();
             for (long offset = 0; offset < 20; offset++) {
-                buffer.take(offset).ifPresent(rest::add);
+                buffer.take(offset).map(Records::first).ifPresent(rest::add);
             }
             assertThat(rest).containsExactlyElementsOf(model.values());
         });
     }
 
-    private static ReorderBuffer buffer(int maxEntries, int maxBytes, Entry... entries) {
+    private static ReorderBuffer buffer(int maxEntries, int maxBytes, Records... batches) {
         ReorderBuffer buffer = new ReorderBuffer(maxEntries, maxBytes);
-        Stream.of(entries).forEach(buffer::add);
+        Stream.of(batches).forEach(buffer::add);
         return buffer;
     }
 
-    private static Entry entry(long offset) {
-        return new Entry(offset, 1, 0, "", "m" + offset);
+    private static Records entry(long offset) {
+        return records(offset, 1, "m" + offset);
     }
 
-    private static Entry large(long offset, int characters) {
-        return new Entry(offset, 1, 0, "", "x".repeat(characters));
+    private static Records large(long offset, int characters) {
+        return records(offset, 1, "x".repeat(characters));
+    }
+
+    private static Records records(long first, long epoch, String... messages) {
+        List<byte[]> bytes =
+                Stream.of(messages).map(text -> text.getBytes(UTF_8)).toList();
+        return Records.encode(first, epoch, 0, nCopies(messages.length, new byte[0]), bytes);
     }
 }

@@ -17,6 +17,7 @@ import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
+import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.reading.CommittedOffset;
@@ -67,6 +68,20 @@ class ReplicaDurabilityTest extends ReplicaFixture {
                 assertThat(replica.position().end()).isEqualTo(log.end());
             }
         });
+    }
+
+    @Test
+    void shouldCoverAllWrittenBatchesWithOneFsyncAndAcknowledgeNoLaterOne() {
+        Supplier<Acknowledgement> first = replica.write(batch(FIRST, 0, 0, "a").build());
+        Supplier<Acknowledgement> second = replica.write(batch(FIRST, 1, 1, "b").build());
+        assertThat(log.durable()).isZero();
+        assertThat(first.get().end()).isEqualTo(2);
+        Supplier<Acknowledgement> third = replica.write(batch(FIRST, 1, 2, "c").build());
+
+        assertThat(second.get().end()).isEqualTo(2);
+
+        assertThat(log.durable()).as("without another fsync").isEqualTo(2);
+        assertThat(third.get().end()).isEqualTo(3);
     }
 
     /** @return the highest acknowledged offset */

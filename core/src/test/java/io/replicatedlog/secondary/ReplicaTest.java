@@ -38,9 +38,9 @@ class ReplicaTest extends ReplicaFixture {
                     entries in order                  | 9 | 0-2=2+0 2-3=3+0
                     a gap that is filled later        | 9 | 0-1=1+0 1-2=2+0 3-4=2+1 2-3=4+0
                     entries that the log has          | 9 | 0-3=3+0 0-3=3+0 1-2=3+0 1-4=4+0
-                    entries that are buffered already | 9 | 2-4=0+2 3-4=0+2 2-3=0+2 0-2=4+0
+                    entries that are buffered already | 9 | 2-4=0+2 2-4=0+2 2-3=0+2 0-2=4+0
                     requests without entries          | 9 | 0-2=2+0 0-0=2+0 2-2=2+0 9-9=2+0
-                    more than the buffer can hold     | 2 | 1-4=0+2 0-1=3+0 3-4=4+0
+                    more than the buffer can hold     | 2 | 1-3=0+2 3-4=0+2 0-1=3+0 3-4=4+0
                     no buffer                         | 0 | 0-1=1+0 2-3=1+0 1-2=2+0
                     """)
     void shouldAppendEachEntryOnceAndInOrder(String name, int buffer, String steps) {

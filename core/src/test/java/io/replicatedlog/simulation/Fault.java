@@ -7,6 +7,8 @@ enum Fault {
     ANSWER_LOST,
     DELAY,
     CUT,
+    BATCH_EARLY,
+    ANSWER_OVERTAKEN,
 
     PROCESS_KILLED,
     MACHINE_STOPPED,

@@ -28,11 +28,13 @@ class RemoteNode implements Peer {
     private final Node caller;
     private final Node called;
     private final Wire wire;
+    private final WindowInvariants window;
 
-    RemoteNode(Node caller, Node called, Wire wire) {
+    RemoteNode(Node caller, Node called, Wire wire, Run run) {
         this.caller = caller;
         this.called = called;
         this.wire = wire;
+        this.window = new WindowInvariants(caller, called, run);
     }
 
     /** Creates the probe that asks whether the other node is alive. */
@@ -52,18 +54,20 @@ class RemoteNode implements Peer {
         caller.logInvariants.checkStartOfEpoch(batch);
         caller.streamInvariants.checkSent(batch);
         byte[] bytes = batch.encode();
-        return call(
-                        () -> {
-                            Acknowledgement acknowledgement = receive(decode(bytes));
-                            caller.replicationInvariants.checkSameEntries(called, batch, acknowledgement.end());
-                            return acknowledgement;
-                        },
-                        true,
-                        new Wire.Sizes<>(batch.records().sizeInBytes(), any -> 0))
-                .thenApply(acknowledgement -> {
-                    caller.heartbeatInvariants.acknowledged(called);
-                    return acknowledgement;
-                });
+        return window.watch(
+                batch,
+                call(
+                                () -> {
+                                    Acknowledgement acknowledgement = receive(decode(bytes));
+                                    caller.replicationInvariants.checkSameEntries(called, batch, acknowledgement.end());
+                                    return window.number(batch, acknowledgement);
+                                },
+                                true,
+                                new Wire.Sizes<>(batch.records().sizeInBytes(), any -> 0))
+                        .thenApply(answer -> {
+                            caller.heartbeatInvariants.acknowledged(called);
+                            return answer;
+                        }));
     }
 
     private static Batch decode(byte[] bytes) {

@@ -24,7 +24,10 @@ class SimulationTest {
     void shouldKeepAllGuarantees(Kind kind) {
         List<Simulation.Report> reports = new ArrayList<>();
         // Faults keep some clusters from reading at all, so a few seeds may not be enough.
-        Seeds.each(SEEDS, () -> !haveRead(reports), random -> reports.add(Simulation.run(kind, random)));
+        Seeds.each(
+                SEEDS,
+                () -> !haveRead(reports) || !haveOverlapped(reports),
+                random -> reports.add(Simulation.run(kind, random)));
 
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(report -> report.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum)));
@@ -40,11 +43,18 @@ class SimulationTest {
                 faults);
         assertThat(acknowledged).isPositive();
         assertThat(reads).isPositive();
+        assertThat(faults).containsKeys(Fault.BATCH_EARLY, Fault.ANSWER_OVERTAKEN);
         assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
     }
 
     private static boolean haveRead(List<Simulation.Report> reports) {
         return sum(reports, Simulation.Report::reads) > 0 && sum(reports, Simulation.Report::entriesRead) > 0;
+    }
+
+    private static boolean haveOverlapped(List<Simulation.Report> reports) {
+        return reports.stream()
+                .anyMatch(report ->
+                        report.faults().keySet().containsAll(List.of(Fault.BATCH_EARLY, Fault.ANSWER_OVERTAKEN)));
     }
 
     private static long sum(List<Simulation.Report> reports, ToLongFunction<Simulation.Report> count) {

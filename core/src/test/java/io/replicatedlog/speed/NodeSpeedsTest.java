@@ -59,7 +59,7 @@ class NodeSpeedsTest {
             time.advance(1_000);
             speeds.noteOwn(Cause.DISK, ownFsyncMs);
             secondaries.forEach(
-                    member -> speeds.noteCall(member, 4, CallSize.SMALL, new NodeTimes(2, 2, 0, NodeTimes.UNKNOWN)));
+                    member -> speeds.noteCall(member, 4, CallLoad.SMALL, new NodeTimes(2, 2, 0, NodeTimes.UNKNOWN)));
         }
     }
 

@@ -50,10 +50,10 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 public class AppendForwarder {
 
     /**
-     * The time after which the next batch is sent, so that an append that waits for an unavailable node does not delay
-     * later ones.
+     * The time after which the next batch is sent, so that later appends wait neither for the round trip to a distant primary,
+     * nor for an append that needs an unavailable node.
      */
-    private static final Duration SLOW = Duration.ofMillis(100);
+    private static final Duration SLOW = Duration.ofMillis(4);
 
     /** At most the limit of appends in one request. */
     private static final int MAX_SHARED_MESSAGES = 1_000;

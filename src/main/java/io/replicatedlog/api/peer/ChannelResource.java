@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** The two calls of a channel: {@link ChannelClient}. */
 @Path(ChannelClient.PATH)
@@ -67,8 +68,8 @@ public class ChannelResource {
     }
 
     /** Under the block, the primary must repeat the batch in a single call, which is then delayed. */
-    private Optional<Acknowledgement> store(Batch batch) {
-        return testingBlock.isOn() ? Optional.empty() : Optional.of(replica.receive(batch));
+    private Optional<Supplier<Acknowledgement>> store(Batch batch) {
+        return testingBlock.isOn() ? Optional.empty() : Optional.of(replica.write(batch));
     }
 
     @POST

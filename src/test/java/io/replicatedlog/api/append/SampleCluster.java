@@ -19,7 +19,7 @@ import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.settings.NodeConfigReader;
-import io.replicatedlog.speed.CallSize;
+import io.replicatedlog.speed.CallLoad;
 import io.replicatedlog.speed.NodeSpeeds;
 import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.time.Clock;
@@ -127,7 +127,7 @@ public final class SampleCluster implements Clock {
                 if (url.equals(primary.config.url())) {
                     speeds.noteOwn(SlowNode.Cause.DISK, ms);
                 } else {
-                    speeds.noteCall(new Member(url), ms, CallSize.SMALL, new NodeTimes(ms, ms, 0, NodeTimes.UNKNOWN));
+                    speeds.noteCall(new Member(url), ms, CallLoad.SMALL, new NodeTimes(ms, ms, 0, NodeTimes.UNKNOWN));
                 }
             }
             time.advance(1_000);
