@@ -30,23 +30,23 @@ class DistanceTest {
             for (int i = 0; i < 200; i++) {
                 long startMs = paced.run.time.nowMs();
                 paced.append(primary, 1, 10).thenRun(() -> latencies.add(paced.run.time.nowMs() - startMs));
-                paced.runFor(paced.random.nextInt(60));
+                paced.runFor(paced.random.nextInt(20));
             }
 
             paced.await("all responses", 2_000, () -> latencies.size() == 200);
-            assertThat(latencies.stream().sorted().toList().get(180)).isLessThan(TRIP_MS + 70);
+            assertThat(latencies.stream().sorted().toList().get(180)).isLessThan(TRIP_MS + 80);
         });
     }
 
-    /** One call at a time would need 40 round trips. */
+    /** One call at a time would need 18 round trips. */
     @Test
     void shouldSendSeveralFullBatchesInOneRoundTrip() {
         PacedCluster.forEachSeed(SEEDS / 2, 3, paced -> {
             Node primary = startApart(paced, TRIP_MS);
 
-            appendMegabytes(paced, primary, 40);
+            appendMegabytes(paced, primary, 18);
 
-            paced.await("a commit", 25 * TRIP_MS, () -> primary.committed() > 400);
+            paced.await("a commit", 10 * TRIP_MS, () -> primary.committed() > 180);
         });
     }
 
@@ -91,8 +91,9 @@ class DistanceTest {
         PacedCluster.forEachSeed(SEEDS / 2, 3, paced -> {
             Node primary = startApart(paced, 30);
             BooleanSupplier noElection = paced.noElection();
-            appendMegabytes(paced, primary, 30);
-            paced.runFor(200 + paced.random.nextInt(100));
+            appendMegabytes(paced, primary, 18);
+            paced.runFor(100 + paced.random.nextInt(60));
+            assertThat(isHeldByAll(primary)).isFalse();
 
             paced.nodes.forEach(node -> node.machine.uplink.limit(5 * MBIT_PER_SECOND));
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class MutantContract {
 
-    /** A part of the titles of the mutants to run. */
+    /** A part of the titles of the mutants to run, or the name of their file. */
     private static final String ONLY = System.getProperty("mutants.only", "");
 
     /** The directed tests that have passed without a mutant, with their times. Many mutants share one. */
@@ -32,7 +32,8 @@ public abstract class MutantContract {
     protected abstract String folder();
 
     Stream<Mutant> mutants() throws IOException {
-        return Mutant.in(folder()).filter(mutant -> mutant.title().contains(ONLY));
+        return Mutant.in(folder())
+                .filter(mutant -> mutant.title().contains(ONLY) || mutant.list().endsWith(ONLY));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
