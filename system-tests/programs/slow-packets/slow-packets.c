@@ -4,6 +4,9 @@
 // PacketDelay.java plugs into that switch. Host N has the address 02:00:00:00:00:N, and the other hosts know it by the
 // alias 02:00:00:00:01:N. The switch therefore brings their frames here, and they return to it with the real address.
 //
+// The device takes TCP segments of up to 64 kB without checksums, as a network card does. In frames of 1,500 B, a bulk
+// transfer would cost this program the processor time that the hosts need.
+//
 // Each input line "FROM TO MICROSECONDS" sets the delay in one direction. The program ends with its input.
 #define _GNU_SOURCE
 #include <err.h>
@@ -11,6 +14,7 @@
 #include <linux/if.h>
 #include <linux/if_ether.h>
 #include <linux/if_tun.h>
+#include <linux/virtio_net.h>
 #include <poll.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -21,14 +25,17 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MAX_HOSTS = 9, MAX_HELD_FRAMES = 50000, FRAMES_PER_TURN = 64, SECOND_NS = 1000000000 };
+enum { MAX_HOSTS = 9, MAX_HELD_BYTES = 128 << 20, FRAMES_PER_TURN = 64, SECOND_NS = 1000000000 };
 enum { ALIAS_BYTE = 4, HOST_BYTE = 5 };
+
+// The device puts a header about segments and checksums before each frame, and gets it back unchanged.
+enum { OFFLOAD_BYTES = sizeof(struct virtio_net_hdr), MAX_FRAME_BYTES = OFFLOAD_BYTES + ETH_HLEN + ETH_MAX_MTU };
 
 struct frame {
     struct frame *next;
     int64_t due_ns;
     ssize_t length;
-    unsigned char bytes[ETH_FRAME_LEN];
+    unsigned char bytes[];
 };
 
 // One direction between two hosts. Its frames keep their order, even when the delay shrinks.
@@ -38,7 +45,7 @@ struct path {
 };
 
 static struct path paths[MAX_HOSTS * MAX_HOSTS];
-static int held_frames;
+static ssize_t held_bytes;
 static int tap;
 
 static int64_t monotonic_ns(void) {
@@ -54,33 +61,29 @@ static struct path *path_between(int from, int to) {
 }
 
 // Drops a frame that is not for an alias, or that finds no room.
-static void hold(struct frame *frame) {
+static void hold(unsigned char *bytes, ssize_t length) {
     static const unsigned char alias[] = {2, 0, 0, 0, 1};
-    struct ethhdr *header = (struct ethhdr *)frame->bytes;
+    struct ethhdr *header = (struct ethhdr *)(bytes + OFFLOAD_BYTES);
     struct path *path = path_between(header->h_source[HOST_BYTE], header->h_dest[HOST_BYTE]);
-    if (path == NULL || memcmp(header->h_dest, alias, sizeof alias) != 0 || held_frames == MAX_HELD_FRAMES) {
-        free(frame);
-        return;
-    }
+    if (path == NULL || memcmp(header->h_dest, alias, sizeof alias) != 0 || held_bytes > MAX_HELD_BYTES) return;
     header->h_dest[ALIAS_BYTE] = 0;
     header->h_source[ALIAS_BYTE] = 1; // teaches the switch that the aliases are on this port
-    frame->due_ns = monotonic_ns() + path->delay_ns;
+    struct frame *frame = malloc(sizeof *frame + length);
+    if (frame == NULL) err(1, "malloc");
+    *frame = (struct frame){.due_ns = monotonic_ns() + path->delay_ns, .length = length};
+    memcpy(frame->bytes, bytes, length);
     if (path->oldest == NULL) path->oldest = frame;
     else path->newest->next = frame;
     path->newest = frame;
-    held_frames++;
+    held_bytes += length;
 }
 
 static void receive_frames(void) {
+    static unsigned char bytes[MAX_FRAME_BYTES];
     for (int i = 0; i < FRAMES_PER_TURN; i++) {
-        struct frame *frame = calloc(1, sizeof *frame);
-        if (frame == NULL) err(1, "calloc");
-        frame->length = read(tap, frame->bytes, sizeof frame->bytes);
-        if (frame->length < ETH_HLEN) {
-            free(frame);
-            return;
-        }
-        hold(frame);
+        ssize_t length = read(tap, bytes, sizeof bytes);
+        if (length < OFFLOAD_BYTES + ETH_HLEN) return;
+        hold(bytes, length);
     }
 }
 
@@ -93,7 +96,7 @@ static int64_t send_due_frames(void) {
             struct frame *frame = path->oldest;
             if (write(tap, frame->bytes, frame->length) < 0) err(1, "cannot send a frame");
             path->oldest = frame->next;
-            held_frames--;
+            held_bytes -= frame->length;
             free(frame);
         }
         if (path->oldest != NULL && path->oldest->due_ns < next_ns) next_ns = path->oldest->due_ns;
@@ -114,10 +117,11 @@ static void read_setting(void) {
 
 int main(int argc, char **argv) {
     if (argc != 2 || strlen(argv[1]) >= IFNAMSIZ) errx(2, "usage: slow-packets DEVICE");
-    struct ifreq device = {.ifr_flags = IFF_TAP | IFF_NO_PI};
+    struct ifreq device = {.ifr_flags = IFF_TAP | IFF_NO_PI | IFF_VNET_HDR};
     strcpy(device.ifr_name, argv[1]);
     tap = open("/dev/net/tun", O_RDWR | O_NONBLOCK);
     if (tap < 0 || ioctl(tap, TUNSETIFF, &device) != 0) err(1, "cannot create %s", argv[1]);
+    if (ioctl(tap, TUNSETOFFLOAD, TUN_F_CSUM | TUN_F_TSO4) != 0) err(1, "cannot set the offloads of %s", argv[1]);
     prctl(PR_SET_TIMERSLACK, 1);     // by default, a sleep may last 50 microseconds longer
     setvbuf(stdin, NULL, _IONBF, 0); // ppoll would not see a line in a buffer
     puts("ready");
