@@ -1,6 +1,7 @@
 package io.replicatedlog.system.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Command;
@@ -30,13 +31,13 @@ import javax.net.ssl.SSLContext;
 final class EtcdCluster implements Contender {
 
     private static final int FIRST_PORT = 18_960;
-    private static final String PUT = "{\"key\":\"eA==\",\"value\":\""
-            + Base64.getEncoder().encodeToString("x".repeat(100).getBytes(UTF_8)) + "\"}";
+    private static final String PUT = putOf(100);
 
     private final List<Place> places;
     private final String scheme;
     private final Optional<SSLContext> trust;
     private final List<LogClient> impatient;
+    private final List<LogClient> patient;
     private final Path directory;
     private final List<Process> processes = new ArrayList<>();
 
@@ -61,6 +62,9 @@ final class EtcdCluster implements Contender {
         trust = hasTls ? Optional.of(certify()) : Optional.empty();
         impatient = IntStream.range(0, NODES)
                 .mapToObj(node -> caller(node, Duration.ofMillis(50)))
+                .toList();
+        patient = IntStream.range(0, NODES)
+                .mapToObj(node -> caller(node, Duration.ofSeconds(2)))
                 .toList();
         for (int node = 0; node < NODES; node++) {
             processes.add(start(node, "new"));
@@ -129,6 +133,26 @@ final class EtcdCluster implements Contender {
     /** Puts values of 100 B on the leader, through its HTTP gateway. */
     Wrk.Result put(int connections, int seconds) {
         return Wrk.post(client(leader()) + "/v3/kv/put", connections, seconds, PUT);
+    }
+
+    /** A put of a value of this size, always under the same key. Needs TLS. */
+    AppendTarget target(int node, int valueBytes) {
+        return new AppendTarget(
+                URI.create(client(node) + "/v3/kv/put"), trust.orElseThrow(), Optional.empty(), putOf(valueBytes));
+    }
+
+    private static String putOf(int valueBytes) {
+        return "{\"key\":\"eA==\",\"value\":\""
+                + Base64.getEncoder().encodeToString("x".repeat(valueBytes).getBytes(UTF_8)) + "\"}";
+    }
+
+    /** Deletes the overwritten values, and waits until the leader can reuse their space. */
+    void compact() {
+        LogClient leader = caller(leader(), Duration.ofMinutes(1));
+        String revision =
+                leader.post("/v3/kv/put", PUT).json().getJsonObject("header").getString("revision");
+        Answer compacted = leader.post("/v3/kv/compaction", "{\"revision\":" + revision + ",\"physical\":true}");
+        assertThat(compacted.status()).as(compacted.body()).isEqualTo(200);
     }
 
     /** Creates a new key with each request, on the condition that it does not exist. */
@@ -230,7 +254,7 @@ final class EtcdCluster implements Contender {
     }
 
     private boolean put(int node) {
-        return put(caller(node, Duration.ofSeconds(2)));
+        return put(patient.get(node));
     }
 
     private static boolean put(LogClient node) {
@@ -242,7 +266,7 @@ final class EtcdCluster implements Contender {
     }
 
     private Answer post(int node, String path, String json) {
-        return caller(node, Duration.ofSeconds(2)).post(path, json);
+        return patient.get(node).post(path, json);
     }
 
     @Override

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 class ShippedBenchmark {
 
-    private static final Path JAR = Path.of("target/replicated-log.jar").toAbsolutePath();
+    static final Path JAR = Path.of("target/replicated-log.jar").toAbsolutePath();
     private static final String PRESENT = "this release";
     private static final String LAST = "the last one";
     private static final String ETCD = "etcd";
@@ -257,7 +257,8 @@ class ShippedBenchmark {
                 / NODES;
     }
 
-    private static Path lastJar() throws IOException {
+    /** The jar that {@code -Dbench.otherJar} names, or else one that is built once from the last release's commit. */
+    static Path lastJar() throws IOException {
         Path checkout = Path.of("target/last-release", Release.last() + "-checkout");
         Path built = checkout.resolve("target/replicated-log.jar");
         String given = System.getProperty("bench.otherJar");

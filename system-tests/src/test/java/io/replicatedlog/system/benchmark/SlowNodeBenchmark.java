@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.benchmark.RetryingClients.Outcome;
 import io.replicatedlog.system.faults.Starvation;
-import io.replicatedlog.system.faults.Uplink;
 import io.replicatedlog.system.fixture.Pause;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,7 +67,7 @@ class SlowNodeBenchmark {
     /** One system at a time, because they would compete for the processors. */
     @Test
     void shouldMeasureSlowPrimaries() throws Exception {
-        try (SlowedLog log = new SlowedLog()) {
+        try (SlowedLog log = new SlowedLog("bench-slow", ShippedBenchmark.JAR, "")) {
             start(log);
             int primary = log.primary();
             int primariesAtStart = log.primariesSeenBy(primary);
@@ -148,9 +147,9 @@ class SlowNodeBenchmark {
         });
         observeSettled(log, "three regions", CLIENTS, primary -> {
             List<Integer> others = others(primary);
-            roundTrip(log, others.get(0), others.get(1), ofMillis(30));
-            roundTrip(log, primary, others.get(0), ofMillis(40));
-            roundTrip(log, primary, others.get(1), ofMillis(60));
+            log.roundTrip(others.get(0), others.get(1), ofMillis(30));
+            log.roundTrip(primary, others.get(0), ofMillis(40));
+            log.roundTrip(primary, others.get(1), ofMillis(60));
             pause(FAULT_S);
         });
         // wrk makes the load. The two clients beside it would notice a lost append.
@@ -159,7 +158,7 @@ class SlowNodeBenchmark {
 
     private void keepBusy(SlowedLog log, int primary) throws IOException {
         CompletableFuture<Wrk.Result> load = CompletableFuture.supplyAsync(
-                () -> log.saturate(primary, BUSY_CONNECTIONS, BUSY_S), task -> new Thread(task).start());
+                () -> log.target(primary, 100).saturate(BUSY_CONNECTIONS, BUSY_S), task -> new Thread(task).start());
         int count = 0;
         try {
             for (; !load.isDone(); count++) {
@@ -218,10 +217,7 @@ class SlowNodeBenchmark {
     }
 
     private static void heal(SlowedCluster cluster) {
-        for (int node = 0; node < NODES; node++) {
-            cluster.disk(node).delay(USUAL_FSYNC);
-            roundTrip(cluster, node, (node + 1) % NODES, USUAL_ROUND_TRIP);
-        }
+        cluster.delayAll(USUAL_FSYNC, USUAL_ROUND_TRIP);
     }
 
     private static Runnable slowDisk(SlowedCluster cluster, int node, Duration fsync) {
@@ -230,13 +226,8 @@ class SlowNodeBenchmark {
     }
 
     private static Runnable slowLinks(SlowedCluster cluster, int node, Duration time) {
-        others(node).forEach(other -> roundTrip(cluster, node, other, time));
+        others(node).forEach(other -> cluster.roundTrip(node, other, time));
         return () -> heal(cluster);
-    }
-
-    private static void roundTrip(SlowedCluster cluster, int one, int other, Duration time) {
-        List<Uplink> hosts = cluster.network().uplinks();
-        cluster.network().roundTrip(hosts.get(one), hosts.get(other), time);
     }
 
     private static List<Integer> others(int node) {

@@ -66,9 +66,24 @@ final class SlowedEtcd implements SlowedCluster {
     }
 
     @Override
-    public int awaitSettledPrimary(Duration untilFault) {
+    public int primary() {
         members.awaitPuts();
         return members.leader();
+    }
+
+    @Override
+    public int awaitSettledPrimary(Duration untilFault) {
+        return primary();
+    }
+
+    @Override
+    public AppendTarget target(int node, int messageBytes) {
+        return members.target(node, messageBytes);
+    }
+
+    @Override
+    public void discardMessages() {
+        members.compact();
     }
 
     @Override

@@ -1,16 +1,18 @@
 package io.replicatedlog.system.benchmark;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.faults.Network;
 import io.replicatedlog.system.faults.SlowDisk;
 import io.replicatedlog.system.faults.ThrottledCluster;
 import io.replicatedlog.system.faults.ThrottledCluster.Host;
-import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,16 +33,23 @@ final class SlowedLog implements SlowedCluster {
     /** A primary stays for the first 30 s of its epoch, and for much longer if it is slow in that time. */
     private static final Duration SETTLED_EPOCH_AGE = Duration.ofSeconds(32);
 
-    private final ThrottledCluster cluster =
-            ThrottledCluster.prepareWithDelays("bench-slow", LibertyCluster.NO_OPTIONS);
-    private final List<Host> hosts = cluster.hosts();
+    private final ThrottledCluster cluster;
+    private final List<Host> hosts;
 
     /** By node, which itself remembers only its last changes. */
     private final Map<Integer, Set<Long>> epochs = new HashMap<>();
 
     private final Set<String> reportedWarnings = new HashSet<>();
 
-    SlowedLog() throws IOException, GeneralSecurityException {}
+    /**
+     * @param name of the folder for the nodes' files
+     * @param jvmOptions in addition to the shipped ones
+     */
+    SlowedLog(String name, Path jar, String jvmOptions) throws IOException, GeneralSecurityException {
+        cluster = ThrottledCluster.prepareWithDelays(name, Map.of("JVM_ARGS", jvmOptions));
+        hosts = cluster.hosts();
+        hosts.forEach(host -> host.node().useJar(jar));
+    }
 
     @Override
     public void start() {
@@ -48,7 +57,8 @@ final class SlowedLog implements SlowedCluster {
         cluster.awaitPrimary();
     }
 
-    int primary() {
+    @Override
+    public int primary() {
         return hosts.indexOf(cluster.awaitPrimary());
     }
 
@@ -127,14 +137,26 @@ final class SlowedLog implements SlowedCluster {
         return lines;
     }
 
-    /** Appends 100 B from each connection, one request after another. */
-    Wrk.Result saturate(int node, int connections, int seconds) {
-        return Wrk.authorized(
-                hosts.get(node).url() + "/api/v1/append",
-                connections,
-                seconds,
-                cluster.token(),
-                LogClient.body("x".repeat(100), "majority"));
+    @Override
+    public AppendTarget target(int node, int messageBytes) {
+        return new AppendTarget(
+                URI.create(hosts.get(node).url() + "/api/v1/append"),
+                cluster.trust(),
+                Optional.of(cluster.token()),
+                LogClient.body("x".repeat(messageBytes), "majority"));
+    }
+
+    @Override
+    public void discardMessages() {
+        LogClient primary = cluster.awaitPrimary().admin();
+        long last = primary.append("last", Contender.NODES).offset();
+        LogClient.Answer trimmed = primary.post("/api/v1/trim", "{\"before\":" + last + "}");
+        assertThat(trimmed.status()).as(trimmed.body()).isEqualTo(200);
+    }
+
+    /** Stops the nodes as an operator does, whereas {@link #close} kills them. */
+    void stop() {
+        hosts.stream().map(Host::node).filter(LibertyNode::isRunning).forEach(LibertyNode::stop);
     }
 
     /** Copies the whole log from this node with the command {@code backup}, and deletes the copy. */

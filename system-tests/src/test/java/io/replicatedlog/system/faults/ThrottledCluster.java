@@ -39,6 +39,7 @@ public final class ThrottledCluster implements AutoCloseable {
     private final String token = tokens.of("log-admin", Tokens.ISSUER, TOKEN_VALIDITY);
     private final Path files;
     private Network network;
+    private SSLContext trust;
 
     /** @param admin calls the node over TLS, on a link that has no faults */
     public record Host(LibertyNode node, String url, LogClient admin, SlowDisk disk, Uplink uplink) {
@@ -109,7 +110,7 @@ public final class ThrottledCluster implements AutoCloseable {
         List<String> urls = uplinks.stream()
                 .map(uplink -> "https://" + uplink.address() + ":" + port)
                 .toList();
-        SSLContext trust = KeyStores.trusting(KeyStores.ofInit(files, urls).trust());
+        trust = KeyStores.trusting(KeyStores.ofInit(files, urls).trust());
         Path key = tokens.writePublicKey(files.resolve("test-tokens.pem"));
         Map<String, String> settings = LibertyCluster.with(
                 Map.of("MP_JWT_VERIFY_ISSUER", Tokens.ISSUER, "MP_JWT_VERIFY_PUBLICKEY_LOCATION", key.toString()),
@@ -147,6 +148,11 @@ public final class ThrottledCluster implements AutoCloseable {
     /** An administrator's token. */
     public String token() {
         return token;
+    }
+
+    /** Accepts the certificates of the nodes. */
+    public SSLContext trust() {
+        return trust;
     }
 
     public List<Host> others(Host one) {

@@ -245,6 +245,7 @@ class ClusterScriptIT {
                     bench now,       bench takes -Dbench.NAME=VALUE
                     peers etcd,      peers takes no arguments
                     slow disk,       slow takes -Dbench.NAME=VALUE
+                    distant far,     distant takes -Dbench.NAME=VALUE
                     torture,         torture takes minutes
                     torture 1 2 3,   torture takes minutes
                     restores,        restores takes a count
