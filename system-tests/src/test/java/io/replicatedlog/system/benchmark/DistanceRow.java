@@ -47,10 +47,10 @@ enum DistanceRow {
         AppendTarget target = cluster.target(
                 isAtSecondary ? (primary + 1) % Contender.NODES : primary, this == LARGE ? LARGE_BYTES : SMALL_BYTES);
         return switch (this) {
-            case ONE -> target.saturate(1, seconds);
+            case ONE -> Wrk.afterLeadIn(target, 1, seconds);
             case RANDOM, SECONDARY -> RandomAppends.send(target, RANDOM_PER_S, seconds, seed);
-            case MANY, SECONDARY_MANY -> target.saturate(64, seconds);
-            case LARGE -> target.saturate(32, Math.min(seconds, MAX_LARGE_S));
+            case MANY, SECONDARY_MANY -> Wrk.afterLeadIn(target, 64, seconds);
+            case LARGE -> Wrk.afterLeadIn(target, 32, Math.min(seconds, MAX_LARGE_S));
         };
     }
 

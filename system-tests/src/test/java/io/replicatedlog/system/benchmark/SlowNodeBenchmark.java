@@ -158,7 +158,8 @@ class SlowNodeBenchmark {
 
     private void keepBusy(SlowedLog log, int primary) throws IOException {
         CompletableFuture<Wrk.Result> load = CompletableFuture.supplyAsync(
-                () -> log.target(primary, 100).saturate(BUSY_CONNECTIONS, BUSY_S), task -> new Thread(task).start());
+                () -> Wrk.afterLeadIn(log.target(primary, 100), BUSY_CONNECTIONS, BUSY_S),
+                task -> new Thread(task).start());
         int count = 0;
         try {
             for (; !load.isDone(); count++) {

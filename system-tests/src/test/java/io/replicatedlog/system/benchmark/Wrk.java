@@ -13,10 +13,38 @@ import java.util.regex.Pattern;
 /** Sends requests from many connections with {@code wrk}, which must be installed. */
 final class Wrk {
 
-    private static final Pattern RATE = Pattern.compile("Requests/sec:\\s+([0-9.]+)");
+    /** The last rate in the output, so that a script can replace wrk's own. */
+    private static final Pattern RATE = Pattern.compile("(?s).*Requests/sec:\\s+([0-9.]+)");
+
     private static final Pattern PERCENTILE = Pattern.compile("(50|99)%\\s+([0-9.]+)(us|ms|s|m)");
     private static final Pattern ERRORS = Pattern.compile(
             "Non-2xx or 3xx responses: (\\d+)|Socket errors: connect (\\d+), read (\\d+), write (\\d+)");
+
+    private static final double LEAD_IN_S = 1;
+
+    /** Prints the rate of acknowledgements between two times, in seconds after the start. Lua itself has no precise clock. */
+    private static final String COUNT_BETWEEN = """
+            local from, to = %f, %d
+            local ffi = require('ffi')
+            ffi.cdef('int clock_gettime(int clock, long *time);')
+            local monotonic, time = 1, ffi.new('long[2]')
+            local function now()
+              ffi.C.clock_gettime(monotonic, time)
+              return tonumber(time[0]) + tonumber(time[1]) / 1e9
+            end
+            local threads, started = {}, 0
+            function setup(thread) table.insert(threads, thread) end
+            function init() started = now(); count = 0 end
+            function response(status)
+              local elapsed = now() - started
+              if status == 200 and elapsed >= from and elapsed < to then count = count + 1 end
+            end
+            function done()
+              local sum = 0
+              for _, thread in ipairs(threads) do sum = sum + thread:get('count') end
+              print('Requests/sec: ' .. sum / (to - from))
+            end
+            """;
 
     private Wrk() {}
 
@@ -56,13 +84,26 @@ final class Wrk {
      * @param json to post; empty to get the URL
      */
     static Result authorized(String url, int connections, int seconds, String token, String json) {
-        String post =
-                "wrk.method = 'POST'\nwrk.headers['Content-Type'] = 'application/json'\nwrk.body = [[" + json + "]]\n";
+        return run(url, connections, seconds, bearer(token) + (json.isEmpty() ? "" : posting(json)));
+    }
+
+    /** Appends repeatedly. The rate counts only acknowledgements, and leaves out the lead-in, in which the connections are opened. */
+    static Result afterLeadIn(AppendTarget target, int connections, int seconds) {
         return run(
-                url,
+                target.url().toString(),
                 connections,
                 seconds,
-                "wrk.headers['Authorization'] = 'Bearer " + token + "'\n" + (json.isEmpty() ? "" : post));
+                target.token().map(Wrk::bearer).orElse("")
+                        + posting(target.json())
+                        + String.format(Locale.ROOT, COUNT_BETWEEN, Math.min(LEAD_IN_S, seconds / 2.0), seconds));
+    }
+
+    private static String bearer(String token) {
+        return "wrk.headers['Authorization'] = 'Bearer " + token + "'\n";
+    }
+
+    private static String posting(String json) {
+        return "wrk.method = 'POST'\nwrk.headers['Content-Type'] = 'application/json'\nwrk.body = [[" + json + "]]\n";
     }
 
     /** Gets the same path repeatedly. */
