@@ -17,6 +17,12 @@ public final class Network implements AutoCloseable {
 
     static final String BRIDGE = "switch";
 
+    /**
+     * A congestion control that does not remember the shortest round trip. BBR does for 10 s, and meanwhile sends about 1 MB/s on a
+     * connection whose round trip has grown to 30 ms.
+     */
+    private static final String RENO = "congctl reno";
+
     /** The switch's, then those of the hosts. */
     private final List<NodeNamespace> namespaces = new ArrayList<>();
 
@@ -32,7 +38,7 @@ public final class Network implements AutoCloseable {
     /** Empty if the machine does not allow namespaces. */
     public static Optional<Network> of(int hosts) {
         Optional<Network> network = withoutRoutes(hosts);
-        network.ifPresent(created -> created.route(Uplink::macAddress));
+        network.ifPresent(created -> created.route(Uplink::macAddress, ""));
         return network;
     }
 
@@ -69,13 +75,15 @@ public final class Network implements AutoCloseable {
             close();
             return Optional.empty();
         }
-        route(PacketDelay::aliasOf);
+        route(PacketDelay::aliasOf, RENO);
         return Optional.of(this);
     }
 
-    private void route(Function<Uplink, String> macAddress) {
+    private void route(Function<Uplink, String> macAddress, String options) {
         for (Uplink from : uplinks) {
-            uplinks.stream().filter(to -> !to.equals(from)).forEach(to -> from.routeTo(to, macAddress.apply(to)));
+            uplinks.stream()
+                    .filter(to -> !to.equals(from))
+                    .forEach(to -> from.routeTo(to, macAddress.apply(to), options));
         }
     }
 

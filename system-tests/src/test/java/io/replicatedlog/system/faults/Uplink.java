@@ -41,8 +41,8 @@ public final class Uplink {
     }
 
     /** The neighbour entry is permanent, because a failed ARP request would tell the sender about a cut. */
-    void routeTo(Uplink other, String viaMacAddress) {
-        ip(host.name(), "route add %s dev %s src %s".formatted(other.address(), DEVICE, address()));
+    void routeTo(Uplink other, String viaMacAddress, String routeOptions) {
+        ip(host.name(), "route add %s dev %s src %s %s".formatted(other.address(), DEVICE, address(), routeOptions));
         ip(
                 host.name(),
                 "neighbour add %s lladdr %s dev %s nud permanent".formatted(other.address(), viaMacAddress, DEVICE));
