@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.system.faults.ThrottledCluster.Host;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
-import io.replicatedlog.system.fixture.EmbeddedCommand;
+import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
