@@ -56,6 +56,11 @@ final class CallWindow {
             this.heldBefore = heldBefore;
         }
 
+        /** After a batch that is half full, waiting for more entries saves little. */
+        boolean isLarge() {
+            return bytes > call.maxBytes() / 2;
+        }
+
         @SuppressWarnings("PMD.CompareObjectsWithEquals") // a call that has ended may equal a later one
         boolean isOf(Call other) {
             return call == other;
@@ -83,9 +88,10 @@ final class CallWindow {
     /** The earliest time at which a call may join those in flight; empty if it must wait for one of them. */
     OptionalLong nextCallMs() {
         boolean isOpen = !flights.isEmpty() && !isInDoubt && flights.getLast().isSent;
-        return isOpen && pace.hasRoom(flights.size(), bytes())
-                ? OptionalLong.of(lastSentMs + pace.gapMs())
-                : OptionalLong.empty();
+        if (!isOpen || !pace.hasRoom(flights.size(), bytes())) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(lastSentMs + (flights.getLast().isLarge() ? 0 : pace.gapMs()));
     }
 
     void add(long nowMs, Call call) {

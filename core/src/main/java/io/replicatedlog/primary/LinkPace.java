@@ -50,6 +50,14 @@ final class LinkPace {
     }
 
     /**
+     * The size of a call that joins others: its share of the window. Reading, sending and storing then overlap better than with a few
+     * large batches.
+     */
+    static int share(int batchBytes) {
+        return Math.max(1, batchBytes / (MAX_CALLS / MAX_BATCHES));
+    }
+
+    /**
      * Notes the time of an acknowledged call.
      *
      * @param load the bytes in flight with it. On a thin link, a large load takes far longer than a round trip

@@ -3,10 +3,10 @@ package io.replicatedlog.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.system.faults.ThrottledCluster.Host;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
-import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
