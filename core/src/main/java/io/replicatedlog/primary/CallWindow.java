@@ -56,11 +56,6 @@ final class CallWindow {
             this.heldBefore = heldBefore;
         }
 
-        /** After a batch that is half full, waiting for more entries saves little. */
-        boolean isLarge() {
-            return bytes > call.maxBytes() / 2;
-        }
-
         @SuppressWarnings("PMD.CompareObjectsWithEquals") // a call that has ended may equal a later one
         boolean isOf(Call other) {
             return call == other;
@@ -88,10 +83,9 @@ final class CallWindow {
     /** The earliest time at which a call may join those in flight; empty if it must wait for one of them. */
     OptionalLong nextCallMs() {
         boolean isOpen = !flights.isEmpty() && !isInDoubt && flights.getLast().isSent;
-        if (!isOpen || !pace.hasRoom(flights.size(), bytes())) {
-            return OptionalLong.empty();
-        }
-        return OptionalLong.of(lastSentMs + (flights.getLast().isLarge() ? 0 : pace.gapMs()));
+        return isOpen && pace.hasRoom(flights.size(), largeCalls(), bytes())
+                ? OptionalLong.of(lastSentMs + pace.gapMs(flights.getLast().bytes))
+                : OptionalLong.empty();
     }
 
     void add(long nowMs, Call call) {
@@ -189,6 +183,14 @@ final class CallWindow {
         flights.removeIf(flight -> flight.isAnswered);
         isInDoubt = true;
         pace.forget();
+    }
+
+    private int largeCalls() {
+        int count = 0;
+        for (Flight flight : flights) {
+            count += pace.isSmall(flight.bytes) ? 0 : 1;
+        }
+        return count;
     }
 
     private long bytes() {

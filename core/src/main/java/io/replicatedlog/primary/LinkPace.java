@@ -13,7 +13,10 @@ final class LinkPace {
     /** The most calls in flight. */
     static final int MAX_CALLS = 16;
 
-    /** No further call starts while the bytes of this many full batches are in flight. */
+    /**
+     * No further call starts while this many large calls, or the bytes of this many full batches, are in flight. Each call has its own
+     * connection, and more of them would crowd out the keepalives if the link turns thin.
+     */
     static final int MAX_BATCHES = 4;
 
     /** Calls that are closer together cost more CPU time than they save in latency. */
@@ -50,14 +53,6 @@ final class LinkPace {
     }
 
     /**
-     * The size of a call that joins others: its share of the window. Reading, sending and storing then overlap better than with a few
-     * large batches.
-     */
-    static int share(int batchBytes) {
-        return Math.max(1, batchBytes / (MAX_CALLS / MAX_BATCHES));
-    }
-
-    /**
      * Notes the time of an acknowledged call.
      *
      * @param load the bytes in flight with it. On a thin link, a large load takes far longer than a round trip
@@ -86,17 +81,19 @@ final class LinkPace {
     }
 
     /** Returns whether another call may join those in flight. */
-    boolean hasRoom(int calls, long bytesInFlight) {
+    boolean hasRoom(int calls, int largeCalls, long bytesInFlight) {
         return isMeasured
                 && tripNs >= MIN_TRIP_NS
                 && fsyncMs * 1_000_000 <= TRIPS_PER_FSYNC * tripNs
                 && calls < MAX_CALLS
+                && largeCalls < MAX_BATCHES
                 && (isSmall(bytesInFlight) || bytesInFlight < bytes);
     }
 
-    /** The time between the starts of two calls, which spreads the window over the time of one call. */
-    long gapMs() {
-        return Math.max(MIN_GAP_MS, (tripMs() + fsyncMs + MAX_CALLS - 1) / MAX_CALLS);
+    /** The time from a call of this size to the next one, which spreads the window over the time of one call. */
+    long gapMs(int lastBytes) {
+        int calls = isSmall(lastBytes) ? MAX_CALLS : MAX_BATCHES;
+        return Math.max(MIN_GAP_MS, (tripMs() + fsyncMs + calls - 1) / calls);
     }
 
     /** Returns whether the time that these bytes take does not depend on the bandwidth. */

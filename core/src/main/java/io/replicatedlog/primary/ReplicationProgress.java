@@ -140,7 +140,7 @@ public final class ReplicationProgress {
         }
         if (!window.isEmpty()) {
             return nowMs >= nextCallMs(end).orElse(Long.MAX_VALUE)
-                    ? claim(nowMs, new Call(window.nextOffset(), limits.maxEntries(), LinkPace.share(size.bytes())))
+                    ? claim(nowMs, new Call(window.nextOffset(), limits.maxEntries(), size.bytes()))
                     : Optional.empty();
         }
         if (!positionKnown) {

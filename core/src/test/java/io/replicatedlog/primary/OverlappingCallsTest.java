@@ -86,26 +86,23 @@ class OverlappingCallsTest extends SampleReplicator {
         assertThat(peer.last().records().count()).isEqualTo(3);
     }
 
-    @Test
-    void shouldBoundTheBytesInFlightOnAnyLink() {
+    /** A full batch has 100 kB, but a single message can be larger. */
+    @ParameterizedTest
+    @CsvSource({"10000, 4", "200000, 2"})
+    void shouldBoundLargeCallsAndTheirBytesOnAnyLink(int messageBytes, int calls) {
         givenCallsInFlight(0);
-        for (int call = 1; call <= 3; call++) {
-            node.append("x".repeat(60_000), 1);
-            wake();
-            advance(5);
-            answer(call, acknowledgement(call, 0));
-        }
-        int before = peer.calls();
+        node.append("x".repeat(200_000), 1);
+        wake();
+        advance(TRIP_MS);
+        answer(1, acknowledgement(1, 0));
 
-        for (int i = 0; i < 10; i++) {
-            node.append("x".repeat(60_000), 1);
+        for (int i = 0; i < calls + 1; i++) {
+            node.append("x".repeat(messageBytes), 1);
             wake();
-            advance(LinkPace.MIN_GAP_MS);
+            advance(TRIP_MS);
         }
 
-        assertThat(peer.calls() - before)
-                .as("the last one exceeds four batches of 100 kB")
-                .isEqualTo(7);
+        assertThat(peer.calls() - 2).isEqualTo(calls);
     }
 
     @Test

@@ -91,8 +91,10 @@ class DistanceTest {
         PacedCluster.forEachSeed(SEEDS / 2, 3, paced -> {
             Node primary = startApart(paced, 30);
             BooleanSupplier noElection = paced.noElection();
-            appendMegabytes(paced, primary, 18);
-            paced.runFor(100 + paced.random.nextInt(60));
+            for (int i = 0; i < 100; i++) {
+                paced.append(primary, 1, MEGABYTE / 10);
+                paced.runFor(2);
+            }
             assertThat(isHeldByAll(primary)).isFalse();
 
             paced.nodes.forEach(node -> node.machine.uplink.limit(5 * MBIT_PER_SECOND));
