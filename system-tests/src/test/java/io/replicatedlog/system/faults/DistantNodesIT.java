@@ -88,14 +88,13 @@ class DistantNodesIT {
             Host asked = cluster.others(cluster.awaitPrimary()).get(0);
             long erased =
                     asked.admin().append("person", "to be erased", 3, 10_000).offset();
-            List<CompletableFuture<Answer>> appends = IntStream.range(0, 60)
-                    .mapToObj(i -> asked.admin()
-                            .postAsync("/api/v1/append", LogClient.bulk(("%04d".formatted(i)).repeat(250), 400, 2)))
+            List<CompletableFuture<Void>> writers = IntStream.range(0, 8)
+                    .mapToObj(writer -> CompletableFuture.runAsync(
+                            () -> appendLarge(asked, writer), task -> new Thread(task).start()))
                     .toList();
             cluster.command(asked, "erase", "person", "--yes", "--wait").output();
             cluster.command(asked, "trim", Long.toString(erased), "--yes").output();
-            assertThat(appends)
-                    .allSatisfy(append -> assertThat(append.join().status()).isEqualTo(200));
+            writers.forEach(CompletableFuture::join);
             String backup = directory.resolve("backup").toString();
             List<String> stored = assertSameLog(cluster);
             cluster.command(asked, "backup", backup).output();
@@ -116,6 +115,14 @@ class DistantNodesIT {
             assertThat(assertSameLog(cluster).subList(0, stored.size()).equals(stored))
                     .as("the restored log begins with the old one")
                     .isTrue();
+        }
+    }
+
+    private static void appendLarge(Host host, int writer) {
+        for (int i = 0; i < 10; i++) {
+            String message = "%02d%02d".formatted(writer, i).repeat(250);
+            Answer answer = host.admin().post("/api/v1/append", LogClient.bulk(message, 300, 2));
+            assertThat(answer.status()).as(answer::body).isEqualTo(200);
         }
     }
 
