@@ -3,10 +3,14 @@ package io.replicatedlog.primary;
 import static io.replicatedlog.primary.SampleNodes.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.log.StorageException;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.ReadIndex;
+import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import java.io.IOException;
 import java.util.Optional;
@@ -203,6 +207,88 @@ class OverlappingCallsTest extends SampleReplicator {
 
         assertThat(replicator.status().failures()).isZero();
         assertProbeAt(1);
+    }
+
+    /** A secondary with a full disk refuses the first batch of each window, and buffers the second. */
+    @Test
+    void shouldNotEndTheBackoffForABatchThatWasOnlyBuffered() {
+        givenCallsInFlight(2);
+
+        for (int attempt = 1; attempt <= 5; attempt++) {
+            int last = peer.calls() - 1;
+            advance(TRIP_MS);
+            answer(last, acknowledgement(0, 0));
+            fail(last - 1, new IOException("the disk is full"));
+            advance(2_000); // the backoff
+            assertProbeAt(0);
+            advance(TRIP_MS);
+            answer(last + 1, acknowledgement(0, 0));
+            send(1);
+        }
+
+        assertThat(lines.at(Level.WARNING)).hasSize(1);
+        assertThat(replicator.status().failures()).isEqualTo(5);
+    }
+
+    /** The listener stores the members when a learner has caught up, which fails as long as the primary's disk does. */
+    @Test
+    void shouldBackOffWhileTheListenerFails() {
+        SecondaryReplicator.Listener failing = new SecondaryReplicator.Listener() {
+            @Override
+            public void acknowledged(Member member) {
+                throw StorageException.failed("The members are not stored", new IOException("no space"));
+            }
+
+            @Override
+            public void notFollowing(Member member) {}
+
+            @Override
+            public void fenced(Epoch over, ReplicationRefusedException by) {}
+        };
+        SecondaryReplicator other =
+                node.replicator(secondary(1), peer, executor, failing, SecondaryReplicator.Meters.NONE);
+        other.wake();
+        executor.run();
+
+        for (int call = 0; call < 5; call++) {
+            answer(call, acknowledgement(0, 0));
+            advance(2_000); // the backoff
+        }
+
+        assertThat(lines.at(Level.WARNING)).hasSize(1);
+        assertThat(other.status().failures()).isEqualTo(5);
+    }
+
+    @Test
+    void shouldNoticeALossInAnOutdatedAnswer() {
+        givenCallsInFlight(1);
+        answer(1, acknowledgement(1, 0));
+        send(3);
+        fail(2, new IOException("reset"));
+
+        answer(3, acknowledgement(0, 7));
+
+        assertThat(node.primary.isFollowedBy(secondary(1))).isFalse();
+    }
+
+    /** A proxy that allows one request at a time refuses each call that joins another. */
+    @Test
+    void shouldNotRaiseTheBackoffWhileEachWindowStoresEntries() {
+        givenCallsInFlight(2);
+
+        for (int attempt = 1; attempt <= 5; attempt++) {
+            int last = peer.calls() - 1;
+            long stored = node.log.end() - 1;
+            fail(last, new IOException("status 429"));
+            answer(last - 1, acknowledgement(stored, 0));
+            advance(2_000); // the backoff
+            advance(TRIP_MS);
+            answer(last + 1, acknowledgement(stored, 0));
+            assertThat(held()).isEqualTo(stored);
+            send(1);
+        }
+
+        assertThat(replicator.status().failures()).isLessThanOrEqualTo(1);
     }
 
     private void givenCallsInFlight(int calls) {
