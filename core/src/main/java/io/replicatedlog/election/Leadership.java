@@ -87,6 +87,9 @@ public final class Leadership implements Replica.Listener {
     /** A node that refuses entries loses its primary with each long backoff of that primary. */
     private final RetryPause lostPrimaryWarnings;
 
+    /** The epoch of the last such warning, until this node follows a primary again. */
+    private volatile Optional<Epoch> reportedAsLost = Optional.empty();
+
     /** Completes at the end of the last probe of the primary. */
     private volatile CompletableFuture<Void> probing = CompletableFuture.completedFuture(null);
 
@@ -302,6 +305,10 @@ public final class Leadership implements Replica.Listener {
         parts.permission().use();
         boolean wasCandidate = rules.follow(currentEpoch);
         report.reset();
+        if (reportedAsLost.equals(Optional.of(currentEpoch))) {
+            LOG.info(() -> "The primary " + batch.primary() + " is back; this node follows it again");
+        }
+        reportedAsLost = Optional.empty();
         if (wasCandidate) {
             LOG.fine(() -> "Election cancelled: " + batch.primary() + " is the primary");
         }
@@ -357,9 +364,12 @@ public final class Leadership implements Replica.Listener {
         OptionalLong silentMs = rules.detectLostPrimary();
         // The primary sends nothing to a removed node.
         if (silentMs.isPresent() && membership.exclusion().isEmpty() && lostPrimaryWarnings.tryAttempt()) {
+            boolean hasRefused = silentMs.getAsLong() < settings.timeoutMs();
+            reportedAsLost = parts.identity().load().currentEpoch();
             LOG.warning("No primary: last heartbeat from "
                     + parts.identity().load().primary().map(URI::toString).orElse("the primary") + " "
-                    + silentMs.getAsLong() + " ms ago" + ownFailure());
+                    + silentMs.getAsLong() + " ms ago" + (hasRefused ? ", and it refuses connections" : "")
+                    + ownFailure());
         }
     }
 

@@ -153,9 +153,10 @@ public final class ReplicationProgress {
         return isHeartbeatDue ? claim(nowMs, new Call(end, 0, 0)) : Optional.empty();
     }
 
-    /** The time at which a call with the unsent entries may join those in flight; empty if there are none, or they must wait. */
+    /** The time at which a call with the unsent entries may join those in flight; empty if there are none, or they must wait.
+     * After a failure, calls overlap only once a single one has stored entries. */
     synchronized OptionalLong nextCallMs(long end) {
-        boolean isWanted = positionKnown && health != Health.UNHEALTHY && window.nextOffset() < end;
+        boolean isWanted = positionKnown && failures == 0 && health != Health.UNHEALTHY && window.nextOffset() < end;
         return isWanted ? window.nextCallMs() : OptionalLong.empty();
     }
 
@@ -221,7 +222,8 @@ public final class ReplicationProgress {
             failed(nowMs, call, "the secondary claims to hold " + heldEnd + " entries, but the log has " + end, false);
             return Answer.NOT_COUNTED;
         }
-        overdueCalls = heldEnd > next ? 0 : overdueCalls;
+        boolean hasAdvanced = heldEnd > next;
+        overdueCalls = hasAdvanced ? 0 : overdueCalls;
         next = heldEnd;
         if (window.isRejected(call, answer)) {
             failed(nowMs, call, "the secondary accepted none of the entries from offset " + heldEnd + " on", false);
@@ -237,7 +239,7 @@ public final class ReplicationProgress {
         positionKnown = true;
         isHeard = true;
         notBeforeMs = Long.MIN_VALUE;
-        if (hasEntries || next == end) {
+        if (hasEntries && hasAdvanced || next == end) {
             failures = 0;
             lastError = null;
         }
@@ -283,6 +285,11 @@ public final class ReplicationProgress {
         next = from;
         lastAnswerMs = nowMs;
         notBeforeMs = Long.MIN_VALUE;
+    }
+
+    /** An answer has ended a series of this many failures, but could not be handled. So the series goes on. */
+    synchronized void resumeFailures(int count) {
+        failures = Math.max(failures, count);
     }
 
     /** Ends a call that was not sent, or whose answer is outdated. */

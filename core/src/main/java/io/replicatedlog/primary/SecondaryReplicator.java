@@ -386,7 +386,7 @@ public final class SecondaryReplicator {
         Optional<Counted> counted = count(sent, answer, tookNs);
         if (counted.isPresent()) {
             if (counted.get().isPossible()) {
-                services.listener().acknowledged(member);
+                tellListener(counted.get());
             }
             report(batch, answer.end(), counted.get());
             if (counted.get().answer() == ReplicationProgress.Answer.NOT_COUNTED) {
@@ -396,6 +396,16 @@ public final class SecondaryReplicator {
         }
         wake();
         services.listener().callEnded(this);
+    }
+
+    /** The listener writes to the disk. If that fails, so does the call, and the backoff grows. */
+    private void tellListener(Counted counted) {
+        try {
+            services.listener().acknowledged(member);
+        } catch (RuntimeException | Error e) {
+            progress.resumeFailures(counted.failuresBefore());
+            throw e;
+        }
     }
 
     /** Passes an answer to the waiting clients, and then ends its call. Returns empty if the answer is ignored. */

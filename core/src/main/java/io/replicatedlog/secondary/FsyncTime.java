@@ -4,7 +4,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Measures how long this node's disk takes to make a batch durable. Thread-safe: of concurrent fsyncs, any one counts. */
+/** Measures how long this node's disk takes to make a batch durable. Thread-safe: of concurrent fsyncs, the first one counts as running. */
 final class FsyncTime {
 
     private static final long NONE = Long.MAX_VALUE;
@@ -32,7 +32,7 @@ final class FsyncTime {
             return;
         }
         long startMs = clock.nowMs();
-        runningSinceMs.set(startMs);
+        runningSinceMs.compareAndSet(NONE, startMs);
         try {
             log.force();
             lastMs = clock.nowMs() - startMs;

@@ -58,7 +58,21 @@ class ElectionRulesTest {
         assertThat(node.preVotes()).isEqualTo(1);
         assertThat(node.leadership.primary()).isEmpty();
         assertThat(ofLeadership.all())
-                .anyMatch(line -> line.matches("No primary: last heartbeat from http://node3:8080 \\d+ ms ago"));
+                .anyMatch(line -> line.matches(
+                        "No primary: last heartbeat from http://node3:8080 \\d+ ms ago, and it refuses connections"));
+    }
+
+    @Test
+    void shouldSayOnceThatALostPrimaryIsBack() {
+        probesASilentPrimary();
+        node.passes(TIMEOUT_MS);
+
+        node.receivesHeartbeat(3, LAST_EPOCH + 1);
+        node.receivesHeartbeat(3, LAST_EPOCH + 1);
+
+        assertThat(ofLeadership.all())
+                .anyMatch(line -> line.matches("No primary: .* ms ago"))
+                .containsOnlyOnce("The primary http://node3:8080 is back; this node follows it again");
     }
 
     @Test

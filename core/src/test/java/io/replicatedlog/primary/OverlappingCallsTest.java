@@ -206,25 +206,21 @@ class OverlappingCallsTest extends SampleReplicator {
         assertProbeAt(1);
     }
 
-    /** A secondary with a full disk refuses the first batch of each window, and buffers the second. */
+    /** A secondary with a full disk would refuse the first batch of each window, and buffer the second. */
     @Test
-    void shouldNotEndTheBackoffForABatchThatWasOnlyBuffered() {
-        givenCallsInFlight(2);
+    void shouldNotOverlapCallsUntilASingleOneHasStoredEntries() {
+        givenCallsInFlight(1);
+        fail(1, new IOException("the disk is full"));
+        advance(50); // the backoff
+        advance(TRIP_MS);
+        answer(2, acknowledgement(0, 0));
 
-        for (int attempt = 1; attempt <= 5; attempt++) {
-            int last = peer.calls() - 1;
-            advance(TRIP_MS);
-            answer(last, acknowledgement(0, 0));
-            fail(last - 1, new IOException("the disk is full"));
-            advance(2_000); // the backoff
-            assertProbeAt(0);
-            advance(TRIP_MS);
-            answer(last + 1, acknowledgement(0, 0));
-            send(1);
-        }
+        send(2);
+        assertThat(peer.calls() - 1).isEqualTo(3);
 
-        assertThat(lines.at(Level.WARNING)).hasSize(1);
-        assertThat(replicator.status().failures()).isEqualTo(5);
+        answer(3, acknowledgement(1, 0));
+        send(1);
+        assertThat(peer.calls() - 1).isEqualTo(5);
     }
 
     /** The listener stores the members when a learner has caught up, which fails as long as the primary's disk does. */
@@ -254,38 +250,6 @@ class OverlappingCallsTest extends SampleReplicator {
 
         assertThat(lines.at(Level.WARNING)).hasSize(1);
         assertThat(other.status().failures()).isEqualTo(5);
-    }
-
-    @Test
-    void shouldNoticeALossInAnOutdatedAnswer() {
-        givenCallsInFlight(1);
-        answer(1, acknowledgement(1, 0));
-        send(3);
-        fail(2, new IOException("reset"));
-
-        answer(3, acknowledgement(0, 7));
-
-        assertThat(node.primary.isFollowedBy(secondary(1))).isFalse();
-    }
-
-    /** A proxy that allows one request at a time refuses each call that joins another. */
-    @Test
-    void shouldNotRaiseTheBackoffWhileEachWindowStoresEntries() {
-        givenCallsInFlight(2);
-
-        for (int attempt = 1; attempt <= 5; attempt++) {
-            int last = peer.calls() - 1;
-            long stored = node.log.end() - 1;
-            fail(last, new IOException("status 429"));
-            answer(last - 1, acknowledgement(stored, 0));
-            advance(2_000); // the backoff
-            advance(TRIP_MS);
-            answer(last + 1, acknowledgement(stored, 0));
-            assertThat(held()).isEqualTo(stored);
-            send(1);
-        }
-
-        assertThat(replicator.status().failures()).isLessThanOrEqualTo(1);
     }
 
     private void givenCallsInFlight(int calls) {

@@ -43,7 +43,8 @@ class OverlappingThreadsTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Random random = new Random();
-    private final SamplePrimary node = new SamplePrimary(new InMemoryLog(Long.MAX_VALUE)).establish(SamplePrimary.FIRST);
+    private final SamplePrimary node =
+            new SamplePrimary(new InMemoryLog(Long.MAX_VALUE)).establish(SamplePrimary.FIRST);
     private final Secondary peer = new Secondary();
 
     /** Blocks its caller, buffers early batches, and loses some calls and answers. */

@@ -26,7 +26,6 @@ import jakarta.ws.rs.core.HttpHeaders;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +47,6 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
  */
 @ApplicationScoped
 public class AppendForwarder {
-
-    /**
-     * The time after which the next batch is sent, so that later appends wait neither for the round trip to a distant primary,
-     * nor for an append that needs an unavailable node.
-     */
-    private static final Duration SLOW = Duration.ofMillis(4);
 
     /** At most the limit of appends in one request. */
     private static final int MAX_SHARED_MESSAGES = 1_000;
@@ -120,7 +113,7 @@ public class AppendForwarder {
                 threads.answers(),
                 Math.min(MAX_SHARED_MESSAGES, config.bounds().maxBatchEntries()),
                 config.bounds().maxRequestBytes(),
-                SLOW);
+                ForwardBatcher::slowAfter);
         replication.whenPrimaryChanges(this::giveUpFormerPrimaries);
         if (config.failover() == NodeConfig.Failover.AUTOMATIC) {
             threads.every(LOOK_MS, this::giveUpWithoutQuorum);

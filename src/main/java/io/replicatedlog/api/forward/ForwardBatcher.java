@@ -20,12 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
  * Combines appends into requests to the primary. While {@value #AT_ONCE} requests are in progress, further appends are
  * collected for the next one. So an append does not wait at low load, and costs less the higher the load is. A request
- * that waits for an unavailable node delays the others only briefly.
+ * that travels to a distant primary, or waits for an unavailable node, delays the others only briefly.
  *
  * <p>Thread-safe: guarded by its own monitor, which is not held while requests are sent or answered. The caller limits
  * the number of waiting appends.
@@ -45,7 +47,10 @@ final class ForwardBatcher {
     private final Executor executor;
     private final int mostMessages;
     private final long mostBytes;
-    private final Duration slow;
+    private final IntFunction<Duration> slow;
+
+    /** All requests in progress, also the slow ones. */
+    private final AtomicInteger open = new AtomicInteger();
 
     /** Collected appends and the number of requests in progress. */
     private final Map<Kind, Queue> queues = new HashMap<>();
@@ -67,14 +72,19 @@ final class ForwardBatcher {
      * @param executor sends the next batch; must not refuse a task, or later appends would wait for ever
      * @param mostMessages in one request
      * @param mostBytes of the body of one request
-     * @param slow after this time, the next request is sent although earlier ones are in progress
+     * @param slow for the number of requests in progress. After this time, the next request is sent although earlier ones are in progress
      */
-    ForwardBatcher(Sender sender, Executor executor, int mostMessages, long mostBytes, Duration slow) {
+    ForwardBatcher(Sender sender, Executor executor, int mostMessages, long mostBytes, IntFunction<Duration> slow) {
         this.sender = sender;
         this.executor = executor;
         this.mostMessages = mostMessages;
         this.mostBytes = mostBytes;
         this.slow = slow;
+    }
+
+    /** Each request needs a connection, so the time grows with their number: a primary that stalls gets no flood of handshakes. */
+    static Duration slowAfter(int requests) {
+        return Duration.ofMillis(Math.min(100, 2 + requests / 2));
     }
 
     /**
@@ -93,14 +103,17 @@ final class ForwardBatcher {
     private void sendNext(Kind kind) {
         List<Waiting> next = take(kind);
         if (!next.isEmpty()) {
-            CompletableFuture<Void> ended =
-                    new CompletableFuture<Void>().completeOnTimeout(null, slow.toMillis(), TimeUnit.MILLISECONDS);
-            ended.whenCompleteAsync(
-                    (done, failure) -> {
-                        ended(kind);
-                        sendNext(kind);
-                    },
-                    executor);
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            long slowMs = slow.apply(open.incrementAndGet()).toMillis();
+            ended.thenRun(open::decrementAndGet)
+                    .copy() // so that the time-out does not skip the count
+                    .completeOnTimeout(null, slowMs, TimeUnit.MILLISECONDS)
+                    .whenCompleteAsync(
+                            (done, failure) -> {
+                                ended(kind);
+                                sendNext(kind);
+                            },
+                            executor);
             if (next.size() == 1) {
                 sendAlone(next.get(0), ended);
             } else {

@@ -10,10 +10,12 @@ import io.replicatedlog.api.forward.SharedAppend.Kind;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +29,7 @@ class ForwardBatcherTest {
     private record Sent(String body, CompletableFuture<Answer> answer) {}
 
     private final List<Sent> sent = new CopyOnWriteArrayList<>();
-    private ForwardBatcher batcher = batcher(Duration.ofDays(1));
+    private ForwardBatcher batcher = batcher(any -> Duration.ofDays(1));
 
     @Test
     void shouldGiveEachAppendOfASharedRequestItsOwnResponse() {
@@ -70,10 +72,42 @@ class ForwardBatcherTest {
 
     @Test
     void shouldNotDelayAppendsBehindRequestsThatWaitForANode() {
-        batcher = batcher(Duration.ofMillis(1));
+        batcher = batcher(ForwardBatcher::slowAfter);
         List.of("a", "b", "c").forEach(message -> append(PLAIN, message));
 
         await().untilAsserted(() -> assertThat(bodies()).hasSize(3).endsWith("c alone"));
+    }
+
+    @Test
+    void shouldWaitLongerTheMoreRequestsAreInProgress() {
+        List<Integer> inProgress = new ArrayList<>();
+        batcher = batcher(requests -> {
+            inProgress.add(requests);
+            return Duration.ofDays(1);
+        });
+
+        collect("a");
+
+        assertThat(inProgress).as("one has ended before the third").containsExactly(1, 2, 2);
+        assertThat(ForwardBatcher.slowAfter(40))
+                .isGreaterThan(ForwardBatcher.slowAfter(2).multipliedBy(5));
+        assertThat(ForwardBatcher.slowAfter(2_000)).isEqualTo(Duration.ofMillis(100));
+    }
+
+    @Test
+    void shouldNotCountASlowRequestAfterItsEnd() {
+        List<Integer> inProgress = new CopyOnWriteArrayList<>();
+        batcher = batcher(requests -> {
+            inProgress.add(requests);
+            return Duration.ZERO;
+        });
+        List.of("a", "b", "c").forEach(message -> append(PLAIN, message));
+        await().until(() -> sent.size() == 3);
+
+        List.of(0, 1, 2).forEach(request -> answer(request, 200, STORED));
+        append(PLAIN, "d");
+
+        await().untilAsserted(() -> assertThat(inProgress).containsExactly(1, 2, 3, 1));
     }
 
     @Test
@@ -129,7 +163,7 @@ class ForwardBatcherTest {
         assertThat(sent.get(2).answer()).isCancelled();
     }
 
-    private ForwardBatcher batcher(Duration slow) {
+    private ForwardBatcher batcher(IntFunction<Duration> slow) {
         return new ForwardBatcher((kind, lines) -> send(new String(lines, UTF_8)), Runnable::run, 3, 12, slow);
     }
 
