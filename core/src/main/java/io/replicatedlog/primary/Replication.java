@@ -182,7 +182,7 @@ public final class Replication implements SecondaryReplicator.Listener {
         }
         replicators.forEach((member, replicator) -> {
             if (!next.containsKey(member)) {
-                replicator.stop();
+                replicator.retire();
             }
         });
         replicators = next;

@@ -70,6 +70,9 @@ public final class SecondaryReplicator {
     /** Set from a refusal for committed entries that this primary lacks, until the secondary has matched this epoch. */
     private volatile boolean isDiverged;
 
+    /** Changes under the monitor. */
+    private volatile boolean isRetired;
+
     /** Set from any refusal until the next acknowledgement. */
     private volatile boolean isRefusing;
 
@@ -169,7 +172,7 @@ public final class SecondaryReplicator {
     public void wake() {
         progress.want(log.round());
         // Without an epoch there is nothing to send; the next epoch wakes the replicators.
-        if (log.currentEpoch().isPresent()) {
+        if (log.currentEpoch().isPresent() && !isRetired) {
             progress.reserveCall(nowMs(), log.end()).ifPresentOrElse(this::start, this::wakeForNextCall);
         }
     }
@@ -278,6 +281,12 @@ public final class SecondaryReplicator {
     /** Cancels the next attempt. A later {@link #wake} still starts a call. */
     public synchronized void stop() {
         retry.run();
+    }
+
+    /** Ends this replicator for good. If its secondary is added again, the answers to two replicators must not mix. */
+    synchronized void retire() {
+        isRetired = true;
+        stop();
     }
 
     public ReplicationProgress.Status status() {
@@ -410,7 +419,7 @@ public final class SecondaryReplicator {
 
     /** Passes an answer to the waiting clients, and then ends its call. Returns empty if the answer is ignored. */
     private synchronized Optional<Counted> count(Sent sent, Acknowledgement answer, long tookNs) {
-        if (progress.ignores(nowMs(), sent.call(), answer)) {
+        if (isRetired || progress.ignores(nowMs(), sent.call(), answer)) {
             return Optional.empty();
         }
         long end = log.end();
@@ -469,7 +478,7 @@ public final class SecondaryReplicator {
             isRefusing = true;
             log.refused(member, sent.get().currentEpoch());
         }
-        if (progress.ignores(call)) {
+        if (isRetired || progress.ignores(call)) {
             return false;
         }
         if (sent.isPresent() && failure instanceof MismatchException differs) {

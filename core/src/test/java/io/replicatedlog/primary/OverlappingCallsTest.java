@@ -252,6 +252,18 @@ class OverlappingCallsTest extends SampleReplicator {
         assertThat(other.status().failures()).isEqualTo(5);
     }
 
+    @Test
+    void shouldNeitherCallNorCountOnceItsSecondaryIsRemoved() {
+        givenCallsInFlight(2);
+        replicator.retire();
+
+        send(2);
+        answer(1, acknowledgement(1, 0));
+
+        assertThat(peer.calls() - 1).isEqualTo(2);
+        assertThat(held()).isZero();
+    }
+
     private void givenCallsInFlight(int calls) {
         wake();
         node.time.advance(TRIP_MS);

@@ -100,6 +100,7 @@ class RestoreUnderFaultsTest {
         PacedCluster.forEachSeed(SEEDS, 3, paced -> {
             List<Node> others = paced.others(paced.nodes.get(0));
             restore(paced);
+            paced.nodes.get(0).machine.uplink.limit(20 * MBIT_PER_SECOND); // so that neither copy is far ahead
             paced.await(
                     "a part",
                     COPY_MS,
