@@ -80,7 +80,7 @@
     <unit.skip>${maven.test.skip}</unit.skip>
     <maven.test.skip>false</maven.test.skip>
     <integration.groups/>
-    <integration.tests>**/promises/ClientIT.java</integration.tests>
+    <integration.tests>**/promises/ClientIT.java, **/WiringIT.java</integration.tests>
     <!-- The share of their seeds that random tests and simulations run. -->
     <seeds.percent>5</seeds.percent>
     <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.
