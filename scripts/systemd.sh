@@ -202,7 +202,7 @@ step_mistakes() {
   with_wrong JVM_ARGS=-Xmx1gb -Xmx1gb
 }
 
-# The steps of docs/operate/backup.md#restore. While the nodes are down, a backup fails and is repeated.
+# The steps of docs/operate/backup.md#restore-the-log. While the nodes are down, a backup fails and is repeated.
 step_restore() {
   local end
   on admin 'echo late | replicated-log append audit-orders; systemctl start replicated-log-seal'
