@@ -38,7 +38,7 @@ COPY distribution/ distribution/
 COPY src/main/ src/main/
 # Any user can run the image, whatever the umask of the checkout was.
 RUN mvn -q -B package -pl distribution -am -P '!connector' -Djar.skip -Dmaven.test.skip && \
-    chmod -R a+rX target/minified/wlp target/commands distribution/container
+    chmod -R a+rX target/minified/wlp target/commands target/THIRD-PARTY-NOTICES.txt distribution/container
 
 FROM ${BASE}
 
@@ -52,6 +52,7 @@ COPY --from=build --chown=1001:0 /build/target/minified/wlp/ /opt/ol/wlp/
 # For the commands of replicated-log.
 COPY --from=build --chown=1001:0 /build/target/commands/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/target/commands/lib/ /opt/replicated-log/lib/
+COPY --from=build /build/target/THIRD-PARTY-NOTICES.txt /opt/replicated-log/
 COPY --from=build /build/distribution/container/ /usr/local/bin/
 
 USER 1001

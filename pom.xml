@@ -80,7 +80,7 @@
     <unit.skip>${maven.test.skip}</unit.skip>
     <maven.test.skip>false</maven.test.skip>
     <integration.groups/>
-    <integration.tests>**/promises/ClientIT.java, **/WiringIT.java</integration.tests>
+    <integration.tests>**/promises/ClientIT.java, **/promises/RestClientIT.java, **/WiringIT.java</integration.tests>
     <!-- The share of their seeds that random tests and simulations run. -->
     <seeds.percent>5</seeds.percent>
     <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.
@@ -152,6 +152,19 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.microshed</groupId>
+        <artifactId>microshed-testing-core-jakarta</artifactId>
+        <version>${microshed.version}</version>
+        <scope>test</scope>
+        <exclusions>
+          <!-- The platform's newer JSON has its own. -->
+          <exclusion>
+            <groupId>org.glassfish</groupId>
+            <artifactId>jakarta.json</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -276,6 +289,14 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
+          <configuration>
+            <archive>
+              <manifestEntries>
+                <!-- Except for the client, these are the names that Java derives from the files, so existing "requires" keep working. -->
+                <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+              </manifestEntries>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>

@@ -17,6 +17,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>replicated.log.core</module.name>
   </properties>
 
   <dependencies>

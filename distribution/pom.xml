@@ -201,6 +201,24 @@
             </configuration>
           </execution>
           <execution>
+            <id>third-party-notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${quick}</skip>
+              <target>
+                <echo file="${project.build.directory}/commands.classpath" encoding="UTF-8" message="${toString:maven.runtime.classpath}"/>
+                <exec executable="${java.home}/bin/java" dir="${project.build.directory}" failonerror="true">
+                  <arg line="-cp commands io.replicatedlog.cli.notices.ThirdPartyNotices THIRD-PARTY-NOTICES.txt"/>
+                  <arg file="src/third-party/libraries.xml"/>
+                  <arg line="liberty/wlp ${liberty.version} commands.classpath ../src/target/server.classpath"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>startup-caches</id>
             <phase>package</phase>
             <goals>
@@ -215,7 +233,7 @@
               </target>
             </configuration>
           </execution>
-          <!-- What Maven knows, and the features of the runtime, which only Liberty knows. -->
+          <!-- Maven's list, with what it cannot see: the runtime's features, and the code inside libraries. -->
           <execution>
             <id>bill-of-materials</id>
             <phase>package</phase>
@@ -225,7 +243,8 @@
             <configuration>
               <skip>${cyclonedx.skip}</skip>
               <target>
-                <xslt in="../src/target/bom.xml" out="${project.build.directory}/replicated-log.cdx.xml" style="src/sbom/features.xsl" force="true">
+                <xslt in="../src/target/bom.xml" out="${project.build.directory}/replicated-log.cdx.xml" force="true"
+                      style="src/third-party/bill-of-materials.xsl">
                   <param name="version" expression="${liberty.version}"/>
                   <param name="commands" expression="${project.basedir}/../clients/cli/target/bom.xml"/>
                   <param name="config" expression="${server.config}/"/>

@@ -154,15 +154,6 @@
     <dependency>
       <groupId>org.microshed</groupId>
       <artifactId>microshed-testing-core-jakarta</artifactId>
-      <version>${microshed.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- The platform's newer JSON has its own. -->
-        <exclusion>
-          <groupId>org.glassfish</groupId>
-          <artifactId>jakarta.json</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 
@@ -221,6 +212,25 @@
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
+      </plugin>
+      <!-- The distribution checks that each of these libraries has its notice. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${maven-antrun-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <echo file="${project.build.directory}/server.classpath" encoding="UTF-8" message="${toString:maven.runtime.classpath}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The client is also published as the classifier "client" of this artifact. -->
       <plugin>

@@ -17,6 +17,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>replicated.log.store</module.name>
   </properties>
 
   <dependencies>

@@ -93,6 +93,10 @@
       <version>${hikari.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.microshed</groupId>
+      <artifactId>microshed-testing-core-jakarta</artifactId>
+    </dependency>
     <!-- Earlier releases of the server are compiled against these. -->
     <dependency>
       <groupId>org.eclipse.microprofile</groupId>

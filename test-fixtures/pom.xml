@@ -17,6 +17,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>replicated.log.test.fixtures</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -24,6 +25,11 @@
     <dependency>
       <groupId>jakarta.json</groupId>
       <artifactId>jakarta.json-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.ws.rs</groupId>
+      <artifactId>jakarta.ws.rs-api</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

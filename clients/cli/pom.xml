@@ -18,6 +18,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>replicated.log.cli</module.name>
     <forkCount>2</forkCount>
   </properties>
 

@@ -18,6 +18,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>replicated.log.connector</module.name>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

@@ -18,6 +18,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>io.replicatedlog.client</module.name>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

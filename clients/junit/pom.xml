@@ -18,6 +18,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>replicated.log.junit</module.name>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

@@ -18,6 +18,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <module.name>replicated.log.quarkus</module.name>
   </properties>
 
   <dependencies>

@@ -6,6 +6,12 @@
     <format>jar</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
+  <files>
+    <file>
+      <source>${project.build.directory}/THIRD-PARTY-NOTICES.txt</source>
+      <outputDirectory/>
+    </file>
+  </files>
   <fileSets>
     <fileSet>
       <directory>${project.build.directory}/commands/io</directory>
@@ -37,20 +43,6 @@
           <exclude>META-INF/versions/**</exclude>
           <exclude>META-INF/services/java.security.Provider</exclude>
         </excludes>
-      </unpackOptions>
-    </dependencySet>
-    <dependencySet>
-      <outputDirectory>META-INF/licenses/${artifact.artifactId}</outputDirectory>
-      <useProjectArtifact>false</useProjectArtifact>
-      <excludes>
-        <exclude>io.replicatedlog:*</exclude>
-      </excludes>
-      <unpack>true</unpack>
-      <unpackOptions>
-        <includes>
-          <include>META-INF/LICENSE*</include>
-          <include>META-INF/NOTICE*</include>
-        </includes>
       </unpackOptions>
     </dependencySet>
   </dependencySets>

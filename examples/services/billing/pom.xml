@@ -29,6 +29,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>io.replicatedlog</groupId>
+        <artifactId>replicated-log-bom</artifactId>
+        <version>${replicated-log.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -36,7 +43,6 @@
     <dependency>
       <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-quarkus</artifactId>
-      <version>${replicated-log.version}</version>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
@@ -66,7 +72,6 @@
     <dependency>
       <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-junit</artifactId>
-      <version>${replicated-log.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

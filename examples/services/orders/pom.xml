@@ -20,11 +20,22 @@
     </repository>
   </repositories>
 
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.replicatedlog</groupId>
+        <artifactId>replicated-log-bom</artifactId>
+        <version>${replicated-log.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-postgres</artifactId>
-      <version>${replicated-log.version}</version>
     </dependency>
     <dependency>
       <groupId>jakarta.platform</groupId>
@@ -41,7 +52,6 @@
     <dependency>
       <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-junit</artifactId>
-      <version>${replicated-log.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

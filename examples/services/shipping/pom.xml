@@ -28,6 +28,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>io.replicatedlog</groupId>
+        <artifactId>replicated-log-bom</artifactId>
+        <version>${replicated-log.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -35,7 +42,6 @@
     <dependency>
       <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-spring-boot-starter</artifactId>
-      <version>${replicated-log.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -66,7 +72,6 @@
     <dependency>
       <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-junit</artifactId>
-      <version>${replicated-log.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Command;
+import io.replicatedlog.system.fixture.LogApi;
+import io.replicatedlog.system.fixture.LogApi.Append;
+import io.replicatedlog.system.fixture.LogApi.Appended;
+import io.replicatedlog.system.fixture.LogApi.Page;
+import io.replicatedlog.system.fixture.LogApi.Problem;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.OutsidePrograms;
-import io.replicatedlog.system.operation.LogApi.Append;
-import io.replicatedlog.system.operation.LogApi.Appended;
-import io.replicatedlog.system.operation.LogApi.Page;
-import io.replicatedlog.system.operation.LogApi.Problem;
 import jakarta.json.JsonObject;
 import jakarta.ws.rs.WebApplicationException;
 import java.time.Duration;

@@ -17,9 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/** The bill of materials that the build writes, and the licences in the jar. */
+/** The bill of materials that the build writes, and the third-party notices in the jar. */
 @OutsidePrograms
 class BillOfMaterialsIT {
+
+    private static final Path BILL = Path.of("target", "replicated-log.cdx.xml");
 
     @Test
     void shouldListEveryConfiguredFeatureOfTheRuntime() throws Exception {
@@ -59,25 +61,36 @@ class BillOfMaterialsIT {
     }
 
     @Test
-    void shouldKeepLicencesAndNoticesWhoseFilesHaveTheSameName() throws Exception {
+    void shouldIdentifyTheRuntimeAndTheCodeInsideLibrariesForScanners() throws Exception {
+        assertThat(elements(BILL, "cpe"))
+                .extracting(Element::getTextContent)
+                .anyMatch(cpe -> cpe.matches("cpe:2.3:a:ibm:websphere_application_server_liberty:[\\d.]+(:\\*){7}"))
+                .anyMatch(cpe -> cpe.matches("cpe:2.3:a:zlib:zlib:[\\d.]+(:\\*){7}"));
+        assertThat(elements(BILL, "purl"))
+                .extracting(Element::getTextContent)
+                .doesNotHaveDuplicates()
+                .anyMatch(purl -> purl.matches("pkg:maven/com.google.code.gson/gson@[\\d.]+"));
+    }
+
+    @Test
+    void shouldHaveTheLicencesOfAllPartsInOneFile() throws Exception {
         try (FileSystem jar = FileSystems.newFileSystem(Path.of("target", "replicated-log.jar"))) {
-            assertThat(jar.getPath("META-INF/licenses/bcprov-jdk18on/META-INF/LICENSE.md"))
+            assertThat(jar.getPath("THIRD-PARTY-NOTICES.txt"))
                     .content(UTF_8)
-                    .contains("Bouncy Castle");
-            assertThat(jar.getPath("META-INF/licenses/parsson/META-INF/LICENSE.md"))
-                    .content(UTF_8)
-                    .contains("Eclipse Public License");
-            assertThat(jar.getPath("META-INF/licenses/jakarta.json-api/META-INF/NOTICE.md"))
-                    .content(UTF_8)
-                    .contains("Notices for Jakarta JSON Processing");
-            assertThat(jar.getPath("META-INF/licenses/parsson/META-INF/NOTICE.md"))
-                    .content(UTF_8)
-                    .contains("Notices for Eclipse Parsson");
+                    .contains(
+                            "Legion of the Bouncy Castle",
+                            "Notices for Jakarta JSON Processing",
+                            "Notices for Eclipse Parsson",
+                            "For Zstandard software",
+                            "Copyright 2008 Google Inc.",
+                            "Leon Sorokin",
+                            "(EPL-2.0), https://github.com/OpenLiberty/open-liberty",
+                            "NOTICES AND INFORMATION FOR Open Liberty");
         }
     }
 
     private static List<String> components(String group) throws Exception {
-        return elements(Path.of("target", "replicated-log.cdx.xml"), "component").stream()
+        return elements(BILL, "component").stream()
                 .filter(component -> group.equals(text(component, "group")))
                 .map(component -> text(component, "name"))
                 .toList();

@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.module.ModuleFinder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.FileSystem;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A program whose only dependency is {@code replicated-log-client}: the jar and the POM of the build. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
@@ -111,6 +114,25 @@ class PublishedClientIT {
 
         assertThat(run("--module-path", modules + File.pathSeparator + jars, "--module", "shop/shop.Shop"))
                 .isEqualTo("led by n1");
+    }
+
+    /** Build tools rename jars, and Java would derive another module name from each. */
+    @ParameterizedTest
+    @CsvSource({
+        "common, common",
+        "store, store",
+        "clients/connector, connector",
+        "clients/junit, junit",
+        "clients/postgres, postgres",
+        "clients/quarkus, quarkus",
+        "clients/spring, spring-boot-starter"
+    })
+    void shouldGiveEachOtherLibraryItsModuleName(String folder, String name, @TempDir Path renamed) throws IOException {
+        Files.copy(Path.of(folder, "target", "replicated-log-" + name + ".jar"), renamed.resolve("library.jar"));
+
+        assertThat(ModuleFinder.of(renamed).findAll())
+                .extracting(module -> module.descriptor().name())
+                .containsExactly("replicated.log." + name.replace('-', '.'));
     }
 
     @Test
