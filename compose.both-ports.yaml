@@ -1,5 +1,5 @@
 # After compose.tls.yaml, for the first round of a move to TLS: nodes can use TLS, and still call each other without it.
-# See docs/operate/deployment.md#compose-with-your-own-certificates
+# See docs/operate/compose.md#your-own-certificates
 
 x-plain: &plain
   REPLICATEDLOG_NODES: http://node1:8080,http://node2:8080,http://node3:8080

@@ -1,5 +1,5 @@
 # Three nodes with TLS and tokens, from the files of "replicated-log init": docker compose -f compose.secure.yaml up -d
-# It stands in place of compose.yaml. See docs/operate/deployment.md#compose-with-tls-and-tokens
+# It stands in place of compose.yaml. See docs/operate/compose.md#tls-and-tokens
 
 # Every node gets those of these settings that your shell or the file .env sets. Only node.env decides who has access.
 x-passed: &passed {

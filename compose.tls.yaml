@@ -1,6 +1,6 @@
 # Everything encrypted, and no plain port: docker compose -f compose.yaml -f compose.tls.yaml up -d
 # The directory tls has the key store of every node, node1.p12 and so on, with the name of the service in its
-# certificate, and the authorities that they trust in truststore.p12. See docs/operate/deployment.md
+# certificate, and the authorities that they trust in truststore.p12. See docs/operate/compose.md
 
 x-tls: &tls
   REPLICATEDLOG_NODES: https://node1:8443,https://node2:8443,https://node3:8443

@@ -1,5 +1,5 @@
 # Three like nodes: a secret in the file cluster-secret, then docker compose up -d --build --wait.
-# See docs/operate/deployment.md; compose.tls.yaml adds TLS, compose.playground.yaml Prometheus and Grafana.
+# See docs/operate/compose.md; compose.tls.yaml adds TLS, compose.playground.yaml Prometheus and Grafana.
 
 x-node: &node
   image: ${IMAGE:-replicated-log}
