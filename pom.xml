@@ -6,7 +6,7 @@
 
   <groupId>io.replicatedlog</groupId>
   <artifactId>replicated-log-parent</artifactId>
-  <version>0.10.0-SNAPSHOT</version>
+  <version>0.10.0</version>
   <packaging>pom</packaging>
 
   <name>Replicated Log Parent</name>

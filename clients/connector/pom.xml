@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.replicatedlog</groupId>
     <artifactId>replicated-log-parent</artifactId>
-    <version>0.10.0-SNAPSHOT</version>
+    <version>0.10.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
