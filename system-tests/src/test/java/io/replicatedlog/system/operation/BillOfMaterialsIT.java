@@ -73,6 +73,19 @@ class BillOfMaterialsIT {
     }
 
     @Test
+    void shouldHaveEveryComponentButTheServerAsADependencyOfAnother() throws Exception {
+        List<String> components = elements(BILL, "component").stream()
+                .map(component -> component.getAttribute("bom-ref"))
+                .filter(reference -> !reference.isEmpty() && !reference.endsWith("?type=war"))
+                .toList();
+
+        assertThat(elements(BILL, "dependency"))
+                .filteredOn(edge -> "dependency".equals(edge.getParentNode().getNodeName()))
+                .extracting(edge -> edge.getAttribute("ref"))
+                .hasSameElementsAs(components);
+    }
+
+    @Test
     void shouldHaveTheLicencesOfAllPartsInOneFile() throws Exception {
         try (FileSystem jar = FileSystems.newFileSystem(Path.of("target", "replicated-log.jar"))) {
             assertThat(jar.getPath("THIRD-PARTY-NOTICES.txt"))
