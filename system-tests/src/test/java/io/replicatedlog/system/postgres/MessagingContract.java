@@ -63,7 +63,6 @@ final class MessagingContract {
                         scenario("tenant", adapter.isSpring(), this::rejectsARowThatNoRelayReads),
                         scenario("history", true, this::letsASettingUndoAnOptionOfTheCode),
                         scenario("lost", true, this::reportsErasedWorkUntilItIsDismissed),
-                        scenario("demand", adapter.isSpring(), this::keepsItsDemandThroughAStopOfTheContext),
                         scenario("id", true, this::keepsOneIdUnderAnySpelling),
                         scenario("settings", true, this::appliesTheSettingsInEveryOverload),
                         scenario("invalid", true, this::rejectsEventsThatWouldBeDroppedOrChanged),
@@ -83,7 +82,9 @@ final class MessagingContract {
                                 "idle",
                                 adapter != ContractAdapter.JDBC && adapter != ContractAdapter.BOOT_3_JDBC,
                                 this::countsATimeoutOfThePoolerAsAnAttempt),
-                        scenario("strict", adapter == ContractAdapter.QUARKUS, this::namesTheRemedyForAStrictPool))
+                        scenario("strict", adapter == ContractAdapter.QUARKUS, this::namesTheRemedyForAStrictPool),
+                        // Last, because Spring Boot drops java.util.logging once its context has been stopped.
+                        scenario("demand", adapter.isSpring(), this::keepsItsDemandThroughAStopOfTheContext))
                 .flatMap(Optional::stream);
     }
 
