@@ -55,6 +55,7 @@ final class Election {
     private final Set<Member> settled = new HashSet<>();
 
     private boolean isDecided;
+    private boolean isFutile;
     private boolean isOver;
 
     /** The last reason to wait. */
@@ -183,8 +184,10 @@ final class Election {
             if (isOver || isDecided) {
                 return;
             }
+            boolean isFinal = tally.missing().isEmpty() && voters.sufficient().isEmpty();
             decision = tally.decide(environment.ids().get());
             isDecided = decision instanceof VoteTally.Win;
+            isFutile = isFinal && !isDecided;
             waitsFor = decision instanceof VoteTally.Wait wait ? wait.why() : waitsFor;
         }
         if (decision instanceof VoteTally.Wait wait) {
@@ -290,6 +293,11 @@ final class Election {
     /** Returns whether there were enough votes. The election has no time limit from then on. */
     synchronized boolean isDecided() {
         return isDecided;
+    }
+
+    /** Returns whether every member has voted, and the votes are still not enough. */
+    synchronized boolean isFutile() {
+        return isFutile;
     }
 
     private synchronized boolean isOver() {

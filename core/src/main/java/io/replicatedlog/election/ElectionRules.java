@@ -737,10 +737,12 @@ final class ElectionRules {
      * Returns whether this candidate still sends keepalives for an epoch. Without a limit, a long copy would keep a node with the
      * whole log from taking over. The limit grows with the time of its own vote, because the other votes and the
      * start of the epoch take as long on similar disks. The wait for its own vote ends when its disk counts as hung.
+     *
+     * <p>A candidate that cannot win holds off no rival. Example: an operator keeps promoting B in a new cluster, whose log only A can create.
      */
     synchronized boolean holdsOffRivals(long epoch) {
         long limitMs = TIMEOUTS_OF_FAIL_OVER * timeoutMs + 4 * (startedMs - ownEpochMs);
-        boolean isInTime = election != null && clock.nowMs() - startedMs < limitMs;
+        boolean isInTime = election != null && !election.isFutile() && clock.nowMs() - startedMs < limitMs;
         return epoch == ownEpoch && (isStoringOwnVote || isInTime);
     }
 

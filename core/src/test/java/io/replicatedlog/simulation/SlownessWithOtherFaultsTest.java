@@ -263,6 +263,23 @@ class SlownessWithOtherFaultsTest {
         });
     }
 
+    /** Only the first node can create the log, so the other one loses each election although every member votes for it. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldCreateTheLogWhileAnOperatorKeepsPromotingAnotherNode(int count) {
+        PacedCluster.forEachSeed(SEEDS, count, paced -> {
+            Node first = paced.nodes.get(0);
+            Node promoted = paced.nodes.get(1);
+            paced.others(first).forEach(Node::startIfDown);
+            promoted.machine.after(100, () -> promoteUntilItLeads(promoted));
+            paced.runFor(500 + paced.random.nextInt(2_000));
+
+            first.startIfDown();
+
+            paced.awaitPrimary(30_000);
+        });
+    }
+
     /** As a script that repeats the command as soon as it fails. */
     private static void promoteUntilItLeads(Node node) {
         if (node.process().leadership().primary().isEmpty()) {
