@@ -43,7 +43,7 @@ class ProgressIT {
                 LibertyCluster cluster = prepared.start()) {
             link.hold(true);
             append(cluster.primary().client());
-            link.back.delay(20); // acknowledgements come this way, also in a channel
+            link.back.delay(250); // acknowledgements come this way, for a whole window of batches
             link.hold(false);
 
             Map<String, Object> seen = await("the primary reports the remaining time")
