@@ -210,11 +210,18 @@
               <skip>${quick}</skip>
               <target>
                 <echo file="${project.build.directory}/commands.classpath" encoding="UTF-8" message="${toString:maven.runtime.classpath}"/>
-                <exec executable="${java.home}/bin/java" dir="${project.build.directory}" failonerror="true">
+                <exec executable="${java.home}/bin/java" dir="${project.build.directory}"
+                      resultproperty="notices.status" outputproperty="notices.output">
                   <arg line="-cp commands io.replicatedlog.cli.notices.ThirdPartyNotices THIRD-PARTY-NOTICES.txt"/>
                   <arg file="src/third-party/libraries.xml"/>
                   <arg line="liberty/wlp ${liberty.version} commands.classpath ../src/target/server.classpath"/>
                 </exec>
+                <!-- A quiet build shows the cause only if it is the message of the failure. -->
+                <fail message="${notices.output}">
+                  <condition>
+                    <isfailure code="${notices.status}"/>
+                  </condition>
+                </fail>
               </target>
             </configuration>
           </execution>
