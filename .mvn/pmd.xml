@@ -91,8 +91,8 @@
     io/replicatedlog/mutants/( Mutant ) |
     io/replicatedlog/peers/( CallTimeout | HeartbeatClient | HeartbeatClients | HttpClients | PeerClient | PeerConnection |
       PeerConnectionIT | PeerConnections | RestClients ) |
-    io/replicatedlog/primary/( AckRounds | AckRoundsTest | Append | AppendDeadlines | AppendDeadlinesTest | AppendStreams | Backoff |
-      BackoffTest | BatchDelay | BatchDelayTest | ElectionResult | EndMovedException | FakePeer | GroupCommit | GroupCommitTest |
+    io/replicatedlog/primary/( AckRounds | AckRoundsTest | Append | AppendDeadlines | AppendDeadlinesTest | AppendStreams |
+      BatchDelay | BatchDelayTest | ElectionResult | EndMovedException | FakePeer | GroupCommit | GroupCommitTest |
       IdempotencyLinearizabilityTest | ManualExecutor | NoThreadTest | PendingAppends | PendingAppendsLinearizabilityTest |
       PendingAppendsModelTest | PendingAppendsRaceTest | PendingAppendsTest | PendingReads | PendingReadsTest | PrimaryEpoch | PrimaryLog |
       PrimaryLogEpochTest | PrimaryLogKeysTest | PrimaryLogReadTest | PrimaryLogRefillTest | PrimaryLogTest | PrimaryLogTrimTest |
@@ -143,7 +143,7 @@
     io/replicatedlog/system/security/( AccessControlIT | TlsIT ) |
     io/replicatedlog/testing/( TestingApiSwitch | TestingClient | TestingResource ) |
     io/replicatedlog/threads/( NodeThreads | RetryingExecutor | RetryingExecutorTest ) |
-    io/replicatedlog/time/( Clock | ManualTime | Progress | ProgressTest | RefusingExecutor | Scheduler | WakeableTask |
+    io/replicatedlog/time/( Backoff | BackoffTest | Clock | ManualTime | Progress | ProgressTest | RefusingExecutor | Scheduler | WakeableTask |
       WakeableTaskTest ) |
     io/replicatedlog/tls/( RenewableTls | RenewableTlsTest | RestClientTls | ServerTls ) |
     io/replicatedlog/tracing/( SampleTraces | TracedAppends | TracedAppendsTest | Tracing ) |

@@ -183,40 +183,15 @@ tests:
         eval_time: 30m
         exp_samples: [{labels: '{instance="stuck"}', value: 1}]
 
-  - name: a secondary has other rules, an older primary protects nothing, and an older log needs no protection
+  - name: a secondary has other rules, and the keys of another differ for a minute at a time
     interval: 1m
     input_series:
-      - {series: 'replicatedlog_secondary_other_rules{namespace="new", instance="a", secondary="b"}', values: 1x30}
-      - {series: 'replicatedlog_secondary_other_rules{namespace="new", instance="a", secondary="c"}', values: 1 1 0x28}
-      - {series: 'replicatedlog_primary{namespace="new", instance="a"}', values: 1x30}
-      - {series: 'replicatedlog_protection_rules{namespace="new", instance="a"}', values: 1x30}
-      - {series: 'replicatedlog_primary{namespace="mixed", instance="d"}', values: 1x30}
-      - {series: 'replicatedlog_protection_rules{namespace="mixed", instance="e"}', values: 1x30}
-      - {series: 'replicatedlog_primary{namespace="old", instance="f"}', values: 1x30}
+      - {series: 'replicatedlog_secondary_other_rules{instance="a", secondary="b"}', values: 1x30}
+      - {series: 'replicatedlog_secondary_other_rules{instance="a", secondary="c"}', values: 0x19 1 0x3 1 0x3 1 1}
     promql_expr_test:
       - expr: count by (instance, secondary) (ALERTS{alertname="ReplicatedLogRulesDiffer", alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{instance="a", secondary="b"}', value: 1}, {labels: '{instance="d"}', value: 1}]
-
-  - name: a primary of this or an older release lacks a guard, no node has one, and keys differ for a minute at a time
-    interval: 1m
-    input_series:
-      - {series: 'replicatedlog_primary{namespace="older", instance="a"}', values: 1x30}
-      - {series: 'replicatedlog_guard{namespace="older", instance="b", setting="keep"}', values: 1x30}
-      - {series: 'replicatedlog_primary{namespace="lacks", instance="c"}', values: 1x30}
-      - {series: 'replicatedlog_guard{namespace="lacks", instance="c", setting="keep"}', values: 1x30}
-      - {series: 'replicatedlog_guard{namespace="lacks", instance="c", setting="create-log"}', values: 0x30}
-      - {series: 'replicatedlog_guard{namespace="lacks", instance="d", setting="create-log"}', values: 1x30}
-      - {series: 'replicatedlog_primary{namespace="none", instance="e"}', values: 1x30}
-      - {series: 'replicatedlog_guard{namespace="none", instance="f", setting="keep"}', values: 0x30}
-      - {series: 'replicatedlog_primary{namespace="all", instance="g"}', values: 1x30}
-      - {series: 'replicatedlog_guard{namespace="all", instance="g", setting="keep"}', values: 1x30}
-      - {series: 'replicatedlog_guard{namespace="all", instance="g", setting="create-log"}', values: 1x30}
-      - {series: 'replicatedlog_secondary_other_rules{namespace="all", instance="g", secondary="h"}', values: 0x19 1 0x3 1 0x3 1 1}
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="ReplicatedLogRulesDiffer", alertstate="firing"})
-        eval_time: 30m
-        exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="c"}', value: 1}]
+        exp_samples: [{labels: '{instance="a", secondary="b"}', value: 1}]
 
   - name: a token is near its end
     interval: 1m

@@ -214,20 +214,12 @@ groups:
           summary: "{{ $labels.instance }} still has erased messages in its files"
           description: "Check that its disk works, and has room for one more file: docs/compliance/gdpr-erasure.md#when-the-bytes-are-gone"
 
-      # The later parts name a primary that lacks a guard of another node. An older release has no metric for that guard.
       - alert: ReplicatedLogRulesDiffer
-        expr: >-
-          replicatedlog_secondary_other_rules == 1
-          or (replicatedlog_primary == 1 unless on (namespace, job, instance) replicatedlog_protection_rules > 0)
-          and on (namespace, job) replicatedlog_protection_rules > 0
-          or (replicatedlog_primary == 1 unless on (namespace, job, instance) replicatedlog_guard{setting="keep"} == 1)
-          and on (namespace, job) replicatedlog_guard{setting="keep"} == 1
-          or (replicatedlog_primary == 1 unless on (namespace, job, instance) replicatedlog_guard{setting="create-log"} == 1)
-          and on (namespace, job) replicatedlog_guard{setting="create-log"} == 1
+        expr: replicatedlog_secondary_other_rules == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ or $labels.secondary $labels.instance }} has other rules than the rest of its log"
+          summary: "{{ $labels.secondary }} has other rules than its primary"
           description: "Give every node the same guards, expiry, retention, revoked tokens and keys: docs/operate/monitoring.md#nodes-that-disagree"
 
       - alert: ReplicatedLogStreamIndexFailing

@@ -198,7 +198,7 @@ with_wrong() {
 }
 
 step_mistakes() {
-  with_wrong REPLICATEDLOG_RETENTION_MS=7d retention-ms
+  with_wrong REPLICATEDLOG_RETENTION_MS=604800000 retention-ms
   with_wrong JVM_ARGS=-Xmx1gb -Xmx1gb
 }
 

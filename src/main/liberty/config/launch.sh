@@ -16,8 +16,8 @@ if [ -z "${JAVA_HOME-}${JRE_HOME-}" ]; then
   export JAVA_HOME
 fi
 
-# absolute PATH [DIRECTORY…]: prints PATH from the first DIRECTORY that has it, else from the directory of the command. Earlier
-# releases looked in these directories. URLs and paths that begin with a variable of the server stay as they are.
+# absolute PATH [DIRECTORY…]: prints PATH from the first DIRECTORY that has it, else from the directory of the command.
+# URLs and paths that begin with a variable of the server stay as they are.
 absolute() (
   path=$1
   shift
@@ -31,7 +31,7 @@ absolute() (
 case $WLP_OUTPUT_DIR in
   /*) ;;
   *)
-    # Earlier releases applied a relative output directory twice; a log that is there stays in use.
+    # A log that an earlier release stored may lie under the relative output directory twice. It stays in use.
     twice=$WLP_OUTPUT_DIR/$SERVER_NAME/$WLP_OUTPUT_DIR
     if [ -e "$twice/$SERVER_NAME/data/identity" ]; then
       WLP_OUTPUT_DIR=$twice

@@ -212,7 +212,7 @@ components:
 
     Acknowledgement:
       type: object
-      required: [node, end]
+      required: [node, end, recordVersion, storeMs, fsyncMs, pauseMs, peersMs]
       properties:
         node:
           type: string
@@ -239,11 +239,11 @@ components:
         recordVersion:
           type: integer
           format: int32
-          description: The highest version of records that this node agrees to; absent for 1
+          description: The newest version of records that this node reads
         storeMs:
           type: integer
           format: int32
-          description: The time from the arrival of the batch to this response. This and the next three are absent before 0.10.0
+          description: The time from the arrival of the batch to this response
         fsyncMs:
           type: integer
           format: int32

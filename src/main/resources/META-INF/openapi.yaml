@@ -2233,7 +2233,7 @@ components:
           description: The id of this node's storage
         version:
           type: string
-          description: The release that this node runs; absent before 0.4.0
+          description: The release that this node runs
         mode:
           type: string
           enum: [READ_WRITE, READ_ONLY]
@@ -2308,18 +2308,18 @@ components:
         protect:
           type: array
           items: { type: string }
-          description: The names and prefixes of the streams that this node protects as the primary; absent before 0.5.0
+          description: The names and prefixes of the streams that this node protects as the primary
         expire:
           type: array
           items: { type: string }
-          description: This node's expiry rules, each as STREAMS=AGE; absent before 0.6.0
+          description: This node's expiry rules, each as STREAMS=AGE
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string
           description: This node's minimum age of entries, such as 90d or forever; absent without one
         createLog:
           type: boolean
-          description: False if this node never bootstraps an empty log; absent before 0.6.0
+          description: False if this node never bootstraps an empty log
         mayBeLost:
           type: string
           description: What the primary's last startup may have lost, and why; absent if nothing
@@ -2463,7 +2463,7 @@ components:
           description: The id of this node's storage
         version:
           type: string
-          description: The release that this node runs; absent before 0.4.0
+          description: The release that this node runs
         mode:
           type: string
           enum: [READ_WRITE, READ_ONLY]
@@ -2543,18 +2543,18 @@ components:
         protect:
           type: array
           items: { type: string }
-          description: The names and prefixes of the streams that this node protects as the primary; absent before 0.5.0
+          description: The names and prefixes of the streams that this node protects as the primary
         expire:
           type: array
           items: { type: string }
-          description: This node's expiry rules, each as STREAMS=AGE; absent before 0.6.0
+          description: This node's expiry rules, each as STREAMS=AGE
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string
           description: This node's minimum age of entries, such as 90d or forever; absent without one
         createLog:
           type: boolean
-          description: False if this node never bootstraps an empty log; absent before 0.6.0
+          description: False if this node never bootstraps an empty log
         caller: { $ref: "#/components/schemas/Caller" }
 
     Retention:

@@ -2,9 +2,6 @@
 
 import { element } from './page.js';
 
-/** The anchors of the page in earlier releases. */
-const FORMER = { tail: 'entries', events: 'cluster' };
-
 export const VIEWS = ['overview', 'entries', 'consumers', 'cluster'];
 
 /**
@@ -13,7 +10,7 @@ export const VIEWS = ['overview', 'entries', 'consumers', 'cluster'];
  */
 export function current(byDefault) {
   const [name, query] = location.hash.slice(1).split(/\?(.*)/s);
-  const view = VIEWS.includes(name) ? name : Object.hasOwn(FORMER, name) ? FORMER[name] : byDefault;
+  const view = VIEWS.includes(name) ? name : byDefault;
   const given = new URLSearchParams(query);
   return { view, parameters: { ...Object.fromEntries(given), where: given.getAll('where') } };
 }

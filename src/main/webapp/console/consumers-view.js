@@ -121,7 +121,7 @@ export class ConsumersView {
       try {
         if (!document.hidden) await this.#refresh(visit);
       } catch (error) {
-        if (visit === this.#visits) say($('consumers-state'), `Not up to date: ${explain(error)}`);
+        if (visit === this.#visits) say($('consumers-state'), `Not up to date: ${error.message}`);
       }
       await new Promise((done) => setTimeout(done, PERIOD_MS));
     }
@@ -191,11 +191,6 @@ function path(name) {
  */
 function post(name, route, body) {
   return json(`${path(name)}/${route}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
-}
-
-/** @param {Error} error */
-function explain(error) {
-  return error instanceof Refused && error.status === 404 ? 'this view needs release 0.6.0 on the primary' : error.message;
 }
 
 /**

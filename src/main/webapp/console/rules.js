@@ -26,13 +26,12 @@ export function describeRules({ url, protect = [], expire = [], retention = {}, 
     limits.length > 0 && `retention ${limits.join(', ')}`,
     keep && `keep ${keep}`,
     createLog === false && 'no new log',
-    createLog === undefined && 'its release does not show all rules',
   ].filter(Boolean);
   return `Rules of ${host(url)}: ${rules.join(' · ') || 'none'}`;
 }
 
 /**
- * The guards of another node that a node lacks. A release that does not report a guard lacks it.
+ * The guards of another node that a node lacks.
  *
  * @param {Rules} node
  * @param {Rules} other

@@ -18,7 +18,6 @@ import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
-import io.replicatedlog.primary.Backoff;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.primary.PendingAppends;
@@ -54,6 +53,7 @@ import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.SortedStore;
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import io.replicatedlog.time.WakeableTask;
@@ -379,8 +379,8 @@ public final class ReplicatedLogNode {
                     }
 
                     @Override
-                    public Optional<NodeTimes> times(int storeMs) {
-                        return Optional.of(leadership().reachability().times(storeMs));
+                    public NodeTimes times(int storeMs) {
+                        return leadership().reachability().times(storeMs);
                     }
 
                     @Override
@@ -390,8 +390,7 @@ public final class ReplicatedLogNode {
                 },
                 runtime.random(),
                 new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()),
-                runtime.clock(),
-                config.recordVersion());
+                runtime.clock());
     }
 
     private PrimaryLog newPrimaryLog(Log log, IdentityStore identity) {
@@ -405,8 +404,7 @@ public final class ReplicatedLogNode {
                         config.url(),
                         bounds.maxWaitingAppends(),
                         new IdempotencyWindow.Limits(bounds.idempotencyEntries(), bounds.idempotencyMs()),
-                        bounds.maxStreams(),
-                        config.recordVersion()),
+                        bounds.maxStreams()),
                 runtime.clock(),
                 runtime.threads().disk());
     }

@@ -2,6 +2,7 @@ package io.replicatedlog.access;
 
 import static io.replicatedlog.fatal.BrokenClasses.checked;
 
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
@@ -27,10 +28,12 @@ final class IssuerKeys {
     static final long PERIOD_MS = 60_000;
 
     /** The shortest pause between two fetches, which clients without a valid token can cause. */
-    static final long PAUSE_MS = 1_000;
+    static final int PAUSE_MS = 1_000;
 
     /** The pause doubles with each failure in a row, up to this. */
-    static final long FAILED_PAUSE_MS = 8_000;
+    static final int FAILED_PAUSE_MS = 8_000;
+
+    private static final Backoff PAUSES = new Backoff(PAUSE_MS, FAILED_PAUSE_MS);
 
     private static final int MAX_UNKNOWN_IDS = 1_000;
 
@@ -57,7 +60,7 @@ final class IssuerKeys {
     /** True if a token needs the next fetch. */
     private boolean isWanted;
 
-    private long pauseMs = PAUSE_MS;
+    private int failuresInARow;
     private long endedMs;
     private boolean isFailing;
     private Runnable cancelNext = () -> {};
@@ -126,7 +129,8 @@ final class IssuerKeys {
 
     private void scheduleNext() {
         cancelNext.run();
-        long dueMs = endedMs + (isWanted || present.isEmpty() ? pauseMs : PERIOD_MS);
+        long dueMs =
+                endedMs + (isWanted || present.isEmpty() ? PAUSES.boundMs(Math.max(1, failuresInARow)) : PERIOD_MS);
         long number = begun + 1;
         cancelNext = scheduler.after(Math.max(0, dueMs - clock.nowMs()), () -> fetch(number));
     }
@@ -179,7 +183,7 @@ final class IssuerKeys {
                     + (present.isPresent() ? "the last keys stay in use" : "requests with a token get 503")
                     + " until a retry succeeds");
         }
-        pauseMs = failure != null && isFailing ? Math.min(2 * pauseMs, FAILED_PAUSE_MS) : PAUSE_MS;
+        failuresInARow = failure == null ? 0 : failuresInARow + 1;
         isFailing = failure != null;
         isFetching = false;
         endedMs = clock.nowMs();

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
  */
 record RequestId(String sender, long number) {
 
-    /** Nodes up to release 0.9.0 neither send nor read it. */
     static final String HEADER = "Replicated-Log-Request";
 
     private static final Pattern TEXT = Pattern.compile("([0-9a-f-]{1,36})/(\\d{1,18})");

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 @ApplicationScoped
 public class Channels {
 
-    /** A primary of any release ends an idle channel within 30 s, so this time-out is for a primary that has vanished. */
+    /** A primary ends an idle channel within 30 s, so this time-out is for a primary that has vanished. */
     private static final int SILENCE_MS = 45_000;
 
     @Inject

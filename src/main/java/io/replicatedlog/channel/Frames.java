@@ -1,6 +1,7 @@
 package io.replicatedlog.channel;
 
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.NodeTimes;
 import java.io.EOFException;
@@ -23,8 +24,8 @@ import java.util.UUID;
  * 32  int64   epoch of the members' version; -1 without members
  * 40  int64   counter of the members' version
  * 48  uint8   1 if the node offers to lead
- * 49  uint8   version of records
- * 50  int32   storeMs, fsyncMs, pauseMs and peersMs of {@link NodeTimes}; releases up to 0.9.0 end before them
+ * 49  uint8   the newest version of records that the node reads
+ * 50  int32   storeMs, fsyncMs, pauseMs and peersMs of {@link NodeTimes}
  * </pre>
  */
 public final class Frames {
@@ -34,8 +35,8 @@ public final class Frames {
 
     static final int MAX_BYTES = 64 * 1024;
 
-    private static final int ACKNOWLEDGEMENT_BYTES = 50;
-    private static final int TIMES_BYTES = 4 * Integer.BYTES;
+    private static final int ACKNOWLEDGEMENT_BYTES = 66;
+    private static final int TIMES_AT = 50;
     private static final Members.Version WITHOUT_MEMBERS = new Members.Version(-1, 0);
 
     private Frames() {}
@@ -68,8 +69,8 @@ public final class Frames {
 
     static byte[] of(Acknowledgement answer) {
         Members.Version members = answer.members().orElse(WITHOUT_MEMBERS);
-        ByteBuffer frame = ByteBuffer.allocate(
-                        ACKNOWLEDGEMENT_BYTES + (answer.times().isPresent() ? TIMES_BYTES : 0))
+        NodeTimes times = answer.times();
+        return ByteBuffer.allocate(ACKNOWLEDGEMENT_BYTES)
                 .putLong(answer.node().getMostSignificantBits())
                 .putLong(answer.node().getLeastSignificantBits())
                 .putLong(answer.end())
@@ -77,13 +78,12 @@ public final class Frames {
                 .putLong(members.epoch())
                 .putLong(members.counter())
                 .put((byte) (answer.offersToLead() ? 1 : 0))
-                .put((byte) answer.recordVersion());
-        answer.times()
-                .ifPresent(times -> frame.putInt(times.storeMs())
-                        .putInt(times.fsyncMs())
-                        .putInt(times.pauseMs())
-                        .putInt(times.peersMs()));
-        return frame.array();
+                .put((byte) RecordFormat.VERSION)
+                .putInt(times.storeMs())
+                .putInt(times.fsyncMs())
+                .putInt(times.pauseMs())
+                .putInt(times.peersMs())
+                .array();
     }
 
     static Acknowledgement acknowledgement(byte[] frame) throws IOException {
@@ -97,9 +97,6 @@ public final class Frames {
                 in.getLong(),
                 Optional.of(new Members.Version(in.getLong(), in.getLong())).filter(version -> version.epoch() >= 0),
                 in.get() == 1,
-                Byte.toUnsignedInt(in.get()),
-                in.remaining() < TIMES_BYTES
-                        ? Optional.empty()
-                        : Optional.of(new NodeTimes(in.getInt(), in.getInt(), in.getInt(), in.getInt())));
+                new NodeTimes(in.position(TIMES_AT).getInt(), in.getInt(), in.getInt(), in.getInt()));
     }
 }

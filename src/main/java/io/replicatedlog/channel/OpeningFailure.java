@@ -11,7 +11,7 @@ final class OpeningFailure {
     static String describe(Throwable failure) {
         if (failure instanceof WebApplicationException refused) {
             int status = refused.getResponse().getStatus();
-            return "status " + status + (status == 404 ? ", as from an earlier release or with channels off" : "");
+            return "status " + status + (status == 404 ? ", as with channels off" : "");
         }
         return Failure.describe(failure);
     }

@@ -1,5 +1,6 @@
 package io.replicatedlog.channel;
 
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.RetryPause;
 
@@ -14,17 +15,17 @@ final class OpeningPause {
     /** A channel that ends earlier has cost more than it has saved. */
     static final long SHORT_LIFE_MS = 5_000;
 
-    static final long MAX_PAUSE_MS = 5 * 60_000;
+    static final int MAX_PAUSE_MS = 5 * 60_000;
 
-    private static final long MIN_PAUSE_MS = 1_000;
+    private static final Backoff AFTER_TIMEOUTS = new Backoff(1_000, MAX_PAUSE_MS);
 
     private final Clock clock;
 
     /** Follows channels that were of no use. */
     private RetryPause useless;
 
-    /** A time-out delays appends, so each one doubles this pause, until a channel outlives the longest pause. */
-    private long afterTimeOutMs;
+    /** A time-out delays appends, so each one doubles a pause, until a channel outlives the longest pause. */
+    private int timeouts;
 
     private long notBeforeMs = Long.MIN_VALUE;
 
@@ -45,11 +46,11 @@ final class OpeningPause {
             useless = new RetryPause(clock, 0, MAX_PAUSE_MS);
         }
         if (lifeMs >= MAX_PAUSE_MS) {
-            afterTimeOutMs = 0;
+            timeouts = 0;
         }
         if (isTimeOut) {
-            notBeforeMs = clock.nowMs() + afterTimeOutMs;
-            afterTimeOutMs = Math.min(MAX_PAUSE_MS, Math.max(MIN_PAUSE_MS, 2 * afterTimeOutMs));
+            notBeforeMs = clock.nowMs() + (timeouts == 0 ? 0 : AFTER_TIMEOUTS.boundMs(timeouts));
+            timeouts++;
         }
     }
 }

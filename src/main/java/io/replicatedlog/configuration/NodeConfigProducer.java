@@ -31,7 +31,6 @@ public class NodeConfigProducer {
                 NodeConfigProducer::isThere);
         NodeConfig read = reader.read();
         changedSettings = reader.changedSettings();
-        reader.obsolete().forEach(LOG::info);
         MisspelledSettings.warnings(config.getPropertyNames(), reader.names()).forEach(LOG::warning);
         read.storage().erase().rules().warnings().forEach(LOG::warning);
         return read;

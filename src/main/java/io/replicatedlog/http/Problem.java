@@ -49,7 +49,7 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
     }
 
     /**
-     * Reads the problem of another node. Its members stay as they are, also those that this release does not know.
+     * Reads the problem of another node. Its members stay as they are, also those that this node does not know.
      *
      * @param status counts if the document has none
      */

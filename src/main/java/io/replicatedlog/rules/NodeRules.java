@@ -6,7 +6,6 @@ import io.replicatedlog.settings.StorageConfig;
 import io.replicatedlog.time.Clock;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +20,9 @@ import java.util.function.Supplier;
 @ApplicationScoped
 public class NodeRules {
 
-    private static final String PROTECT = "protect";
-    private static final String KEEP = "keep";
-    private static final String CREATE_LOG = "create-log";
     private static final String KEYS = "keys";
 
     private static final String NONE = Fingerprint.of(List.of());
-
-    /** A release that does not report a guard lacks it. Any other rule that a node does not report is unknown. */
-    private static final Map<String, String> WITHOUT_GUARDS = Map.of(PROTECT, NONE, KEEP, NONE, CREATE_LOG, NONE);
 
     private final Map<Member, Map<String, String>> others = new ConcurrentHashMap<>();
 
@@ -79,18 +72,18 @@ public class NodeRules {
     public Map<String, String> own() {
         StorageConfig storage = config.storage();
         Map<String, String> own = new LinkedHashMap<>();
-        own.put(PROTECT, Fingerprint.of(storage.erase().rules().protect()));
+        own.put("protect", Fingerprint.of(storage.erase().rules().protect()));
         own.put("expire", Fingerprint.of(List.of(storage.erase().rules().expiryText())));
         own.put(
                 "retention",
                 Fingerprint.of(List.of(storage.retentionBytes().orElse(0) + " "
                         + storage.retentionMs().orElse(0))));
         own.put(
-                KEEP,
+                "keep",
                 storage.keep()
                         .map(keep -> Fingerprint.of(List.of(Long.toString(keep.ms()))))
                         .orElse(NONE));
-        own.put(CREATE_LOG, config.forbidsEmptyLog() ? Fingerprint.of(List.of("false")) : NONE);
+        own.put("create-log", config.forbidsEmptyLog() ? Fingerprint.of(List.of("false")) : NONE);
         own.put("revoked", revoked.get());
         keys.get().ifPresent(fingerprint -> own.put(KEYS, fingerprint));
         return own;
@@ -98,10 +91,8 @@ public class NodeRules {
 
     /** @param reported the data of a member's liveness check */
     public void heard(Member member, Map<String, String> reported) {
-        Map<String, String> theirs = new HashMap<>(WITHOUT_GUARDS);
-        theirs.putAll(reported);
-        others.put(member, Map.copyOf(theirs));
-        if (keys.get().filter(own -> differs(theirs, KEYS, own)).isPresent()) {
+        others.put(member, Map.copyOf(reported));
+        if (keys.get().filter(own -> differs(reported, KEYS, own)).isPresent()) {
             otherKeysSinceMs.putIfAbsent(member, clock.nowMs());
         } else {
             otherKeysSinceMs.remove(member);

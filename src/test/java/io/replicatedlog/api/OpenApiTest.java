@@ -268,8 +268,8 @@ class OpenApiTest {
         assertDescribes("ReadIndex", WireJson.write(index), WireJson.write(index));
         assertDescribes(
                 "Acknowledgement",
-                parse(WireJson.write(new Acknowledgement(
-                        id, 4, 5, MEMBERS.map(Members::version), true, 2, Optional.of(new NodeTimes(6, 7, 8, 9))))),
+                parse(WireJson.write(
+                        new Acknowledgement(id, 4, 5, MEMBERS.map(Members::version), true, new NodeTimes(6, 7, 8, 9)))),
                 parse(WireJson.write(new Acknowledgement(id, 4, 0))));
     }
 

@@ -21,26 +21,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FramesTest {
 
     private static final Acknowledgement FULL =
-            new Acknowledgement(new UUID(1, 2), 3, 4, Optional.of(new Members.Version(5, 6)), true, 3);
+            new Acknowledgement(new UUID(1, 2), 3, 4, Optional.of(new Members.Version(5, 6)), true, NodeTimes.NONE);
 
-    private static final Acknowledgement TIMED = FULL.with(Optional.of(new NodeTimes(7, 8, 9, NodeTimes.UNKNOWN)));
+    private static final Acknowledgement TIMED = FULL.with(true, new NodeTimes(7, 8, 9, NodeTimes.UNKNOWN));
 
     /** Nodes of different releases share this format. */
     @Test
     void shouldWriteTheDocumentedBytes() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        Frames.write(out, Frames.of(FULL));
+        Frames.write(out, Frames.of(TIMED));
 
         assertThat(HexFormat.of().formatHex(out.toByteArray()))
-                .isEqualTo("00000032" + "%016x".repeat(6).formatted(1, 2, 3, 4, 5, 6) + "0103");
-    }
-
-    /** Releases up to 0.9.0 read only the bytes before the times. */
-    @Test
-    void shouldWriteTheTimesLast() {
-        assertThat(HexFormat.of().formatHex(Frames.of(TIMED)))
-                .isEqualTo(HexFormat.of().formatHex(Frames.of(FULL))
+                .isEqualTo("00000042" + "%016x".repeat(6).formatted(1, 2, 3, 4, 5, 6) + "0103"
                         + "%08x".repeat(4).formatted(7, 8, 9, -1));
     }
 
@@ -63,7 +56,7 @@ class FramesTest {
 
     @Test
     void shouldRefuseAShortAcknowledgement() {
-        assertThatIOException().isThrownBy(() -> Frames.acknowledgement(new byte[49]));
+        assertThatIOException().isThrownBy(() -> Frames.acknowledgement(new byte[65]));
     }
 
     /** The last one is the start of a proxy's page: {@code <htm}. */

@@ -88,7 +88,6 @@ class RecordedChannelTest {
             assertThat(answer.end()).isBetween(batch.records().end(), new RecordedData(release).end());
             assertThat(answer.node().version()).as("a random id").isEqualTo(4);
             assertThat(answer.node()).isNotEqualTo(batch.node());
-            assertThat(answer.recordVersion()).isEqualTo(3);
             batch.members()
                     .map(Members::version)
                     .ifPresent(version -> assertThat(answer.members()).contains(version));

@@ -17,7 +17,7 @@ import org.yaml.snakeyaml.Yaml;
 /** Compose silently ignores a variable that its file does not list, so the files must list the whole configuration reference. */
 class ComposeSettingsTest {
 
-    /** The image and the files decide these, and the last one has no effect. */
+    /** The image and the files decide these. */
     private static final Set<String> FIXED = Set.of(
             "REPLICATEDLOG_NODES",
             "REPLICATEDLOG_ADVERTISED_URL",
@@ -31,8 +31,7 @@ class ComposeSettingsTest {
             "LOG_DIR",
             "WLP_JAR_EXTRACT_ROOT",
             "WLP_SKIP_BOOTSTRAP_AGENT",
-            "UPDATE_TRIGGER",
-            "REPLICATEDLOG_WARM_UP");
+            "UPDATE_TRIGGER");
 
     /** A variable that is left over in a shell must not open a secure cluster. */
     private static final Set<String> OF_ACCESS = Set.of(
@@ -60,6 +59,13 @@ class ComposeSettingsTest {
                         .filter(name -> !OF_ACCESS.contains(name))
                         .toList())
                 .doesNotContainAnyElementsOf(OF_ACCESS);
+    }
+
+    /** Otherwise the node would start, and silently store something else than the operator has asked for. */
+    @ParameterizedTest
+    @ValueSource(strings = {"compose.yaml", "compose.secure.yaml"})
+    void shouldPassOnTheRemovedSettingsThatStopANode(String file) throws IOException {
+        assertThat(passed(file, "node1")).contains("REPLICATEDLOG_RETENTION_MS", "REPLICATEDLOG_RECORD_VERSION");
     }
 
     private static List<String> passed(String file, String node) throws IOException {

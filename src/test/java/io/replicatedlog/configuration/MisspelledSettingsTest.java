@@ -30,7 +30,7 @@ class MisspelledSettingsTest {
     @ValueSource(
             strings = {
                 "REPLICATEDLOG_RETENTION",
-                "REPLICATEDLOG_RETENTION_MS",
+                "REPLICATEDLOG_RETENTION",
                 "REPLICATEDLOG_RETENTION_BYTES",
                 "replicatedlog.retention-bytes",
                 "REPLICATEDLOG_TESTING_API_ENABLED",

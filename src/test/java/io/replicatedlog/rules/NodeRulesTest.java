@@ -6,7 +6,6 @@ import io.replicatedlog.identity.Member;
 import io.replicatedlog.settings.NodeConfigReader;
 import io.replicatedlog.time.ManualTime;
 import java.net.URI;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +26,7 @@ class NodeRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
             keep=90d create-log=false | keep=2160h create-log=false | ''
             create-log=true           | ''                          | ''
-            retention=1h              | retention-ms=3600000        | ''
+            retention=1h              | retention=3600s             | ''
             retention=1h              | retention=2h                | retention
             retention-bytes=5000      | retention-bytes=6000        | retention
             protect=a                 | protect=a*                  | protect
@@ -39,19 +38,6 @@ class NodeRulesTest {
             """)
     void shouldCompareTheGuards(String own, String theirs, String kinds) {
         assertThat(String.join(" ", compare(node(own), node(theirs).own()))).isEqualTo(kinds);
-    }
-
-    @Test
-    void shouldTakeAnOlderReleaseForANodeWithoutTheGuardsThatItDoesNotReport() {
-        Map<String, String> ofLastRelease = new HashMap<>(node("protect=a").own());
-        ofLastRelease.keySet().retainAll(List.of("protect", "expire", "retention", "revoked"));
-        NodeRules guarded = withKeys(node("protect=a keep=1y create-log=false"), "new", 0);
-
-        assertThat(compare(guarded, ofLastRelease)).containsExactly("keep", "create-log");
-        assertThat(compare(guarded, Map.of())).containsExactly("protect", "keep", "create-log");
-        assertThat(compare(withKeys(node("protect=a"), "new", 0), ofLastRelease))
-                .isEmpty();
-        assertThat(compare(node("retention-ms=5000"), Map.of())).isEmpty();
     }
 
     @Test

@@ -92,7 +92,7 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
                 .orElseGet(() -> invalid(entry.offset(), new Fault("not-an-object", "not a JSON object")));
     }
 
-    /** The offset in a hold, with which a command of release 0.5.0 stops the owner. The newest position is there or behind it. */
+    /** The offset in a hold, which a command of release 0.5.0 may have stored to stop the owner. The newest position is there or behind it. */
     static Optional<Long> heldFrom(Entry entry) {
         return Optional.of(entry.message())
                 .filter(message -> message.length() <= MAX_TEXT_CHARACTERS)
@@ -160,7 +160,8 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
 
     /** Returns whether this is the report of a mirror, whose real position is in its database. */
     public boolean isOfMirror() {
-        // A consumer of release 0.6.0 could take a report over, and keep the members that it does not know.
+        // A stored position may be that of a consumer that took a report over, and kept the fields that it did not
+        // know.
         return JsonValue.TRUE.equals(json.get(MIRROR))
                 && !isDeleted()
                 && MIRROR.equals(json.getString(OWNER, json.containsKey(TABLE) ? MIRROR : ""));
@@ -199,7 +200,7 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
         return owner().isEmpty() ? 0 : number(LEASE);
     }
 
-    /** Returns whether the owner honours the lists of offsets. An older instance may have kept the mark of its predecessor. */
+    /** Returns whether the owner honours the lists of offsets. One that does not may have kept the mark of its predecessor. */
     boolean isOwnerAware() {
         return isOfMirror() || !owner().isEmpty() && owner().equals(json.getString(AWARE, ""));
     }

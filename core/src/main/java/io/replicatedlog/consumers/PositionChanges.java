@@ -186,7 +186,7 @@ public final class PositionChanges {
             if (earlier.count() == 0 && earlier.isComplete() && old.next() >= log.start()) {
                 return old.with(NEXT, offset + 1).without(WAITING, "takeOvers");
             }
-            requireNoOlderOwner(
+            requireAwareOwner(
                     old,
                     "set an entry aside while older ones are unread"
                             + earlier.oldest()
@@ -291,7 +291,7 @@ public final class PositionChanges {
                 LongStream.of(open).dropWhile(isAsked).filter(isAsked).boxed().toList();
 
         if (!closed.isEmpty() || !retryOnly.isEmpty()) {
-            requireNoOlderOwner(old, "treat a failed entry otherwise than the older ones");
+            requireAwareOwner(old, "treat a failed entry otherwise than the older ones");
         }
         if (closed.size() + retryOnly.size() > MAX_LISTED) {
             throw refusal("would have more than " + MAX_LISTED
@@ -447,10 +447,10 @@ public final class PositionChanges {
         }
     }
 
-    private void requireNoOlderOwner(ConsumerPosition position, String what) {
+    private void requireAwareOwner(ConsumerPosition position, String what) {
         if (!position.owner().isEmpty() && !position.isOwnerAware()) {
-            throw refusal("runs in " + position.owner() + ", an instance from before release 0.6.0. It cannot " + what
-                    + ". Upgrade or stop that instance");
+            throw refusal("runs in " + position.owner() + ", which has not set \"aware\" in its position. It cannot "
+                    + what + ". Stop that instance first");
         }
     }
 

@@ -10,6 +10,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,9 @@ public final class Eraser {
     private static final Logger LOG = Logger.getLogger(Eraser.class.getName());
 
     /** The shortest pause after a pass for trimmed entries, and after a pass that has failed. */
-    private static final long MIN_PAUSE_MS = 10_000;
+    private static final int MIN_PAUSE_MS = 10_000;
+
+    private static final Backoff AFTER_FAILURES = new Backoff(MIN_PAUSE_MS, 256 * MIN_PAUSE_MS);
 
     /** The average rate of the copies for trimmed entries alone. Retention would otherwise cause a copy in each pause. */
     private static final long TRIMMED_BYTES_PER_MS = 64;
@@ -106,7 +109,7 @@ public final class Eraser {
                     + " bytes in " + (clock.nowMs() - startMs) / 1_000 + " s");
             return;
         }
-        erasuresDueMs = clock.nowMs() + Math.min(periodMs, MIN_PAUSE_MS << Math.min(failures, Byte.SIZE));
+        erasuresDueMs = clock.nowMs() + Math.min(periodMs, AFTER_FAILURES.boundMs(failures + 1));
         if (++failures == FAILURES_TO_WARN) {
             LOG.warning(
                     "Erased messages are still in this node's files; retrying. A rewrite needs a working disk with"

@@ -24,7 +24,7 @@ import java.util.logging.Logger;
 
 /**
  * Erases the copies that an erasure has missed: a consumer may read an entry before its erasure, and set it aside afterwards. A new
- * primary checks all records once, which also finds those that release 0.4.0 has left. Thread-safe; one thread at a time does the work.
+ * primary checks all records once. Thread-safe; one thread at a time does the work.
  */
 final class LateCopies {
 

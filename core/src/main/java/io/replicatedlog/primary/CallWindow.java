@@ -143,8 +143,7 @@ final class CallWindow {
     void acknowledged(long nowMs, Call call, Acknowledgement answer, long callNs) {
         Flight flight = flight(call);
         held = answer.end();
-        // An earlier release reports no times, and would fsync each batch of a window by itself.
-        answer.times().ifPresentOrElse(times -> pace.timed(nowMs, callNs, times, flight.load), pace::forget);
+        pace.timed(nowMs, callNs, answer.times(), flight.load);
         answered(nowMs, call);
         if (showsLoss(flight, answer)) {
             doubt();

@@ -24,16 +24,12 @@ final class PrimaryEpoch {
     private final Member self;
     private final long start;
     private final long incarnation;
-    private final long startMs;
 
     /** By receiver, the version of the member list that it has stored. */
     private final Map<Member, Members.Version> stored = new HashMap<>();
 
     /** The node id of each receiver that has sent an acknowledgement. */
     private final Map<Member, UUID> nodes = new HashMap<>();
-
-    /** By receiver, the highest version of records that it agrees to. */
-    private final Map<Member, Integer> recordVersions = new HashMap<>();
 
     private final TracedAppends traced = new TracedAppends();
 
@@ -43,14 +39,12 @@ final class PrimaryEpoch {
     /**
      * @param start the end of the log when the epoch started
      * @param incarnation of the storage in which the epoch started
-     * @param startMs on the monotonic clock
      */
-    PrimaryEpoch(ElectionResult election, Member self, long start, long incarnation, long startMs) {
+    PrimaryEpoch(ElectionResult election, Member self, long start, long incarnation) {
         this.election = election;
         this.self = self;
         this.start = start;
         this.incarnation = incarnation;
-        this.startMs = startMs;
         this.members = election.members();
     }
 
@@ -64,10 +58,6 @@ final class PrimaryEpoch {
 
     long start() {
         return start;
-    }
-
-    long startMs() {
-        return startMs;
     }
 
     long incarnation() {
@@ -99,19 +89,6 @@ final class PrimaryEpoch {
     void acknowledged(Member receiver, Acknowledgement answer) {
         answer.members().ifPresent(version -> stored.put(receiver, version));
         nodes.put(receiver, answer.node());
-        recordVersions.put(receiver, answer.recordVersion());
-    }
-
-    /**
-     * The highest version of records that every other member and every learner has agreed to.
-     *
-     * @param ifSilent counts for a node that has not answered in this epoch
-     */
-    int readByAll(int ifSilent) {
-        return members.receivers(self).stream()
-                .mapToInt(node -> recordVersions.getOrDefault(node, ifSilent))
-                .min()
-                .orElse(Integer.MAX_VALUE);
     }
 
     /** The ids of the nodes that have sent an acknowledgement. */

@@ -1,7 +1,5 @@
 package io.replicatedlog.primary;
 
-import static java.util.logging.Level.FINE;
-
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.idempotency.IdempotencyWindow;
 import io.replicatedlog.idempotency.KeyReader;
@@ -16,7 +14,6 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.StorageException;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.MismatchException;
@@ -40,7 +37,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
-import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 /**
@@ -55,11 +51,6 @@ import java.util.stream.IntStream;
  * while the records of a batch are read.
  */
 public final class PrimaryLog {
-
-    private static final Logger LOG = Logger.getLogger(PrimaryLog.class.getName());
-
-    /** How long a new log waits for a member that has not answered yet. */
-    private static final long FIRST_ANSWERS_MS = 5_000;
 
     private final Log log;
     private final IdentityStore identity;
@@ -106,9 +97,8 @@ public final class PrimaryLog {
      * @param maxWaiting how many appends may wait at one time for each number of nodes
      * @param keys how long idempotency keys are remembered
      * @param maxStreams how many names of streams there may be
-     * @param recordVersion the highest version of records that this node agrees to
      */
-    public record Settings(URI url, int maxWaiting, IdempotencyWindow.Limits keys, int maxStreams, int recordVersion) {}
+    public record Settings(URI url, int maxWaiting, IdempotencyWindow.Limits keys, int maxStreams) {}
 
     /**
      * Creates a log without an epoch, which accepts no appends until {@link #start}.
@@ -255,42 +245,18 @@ public final class PrimaryLog {
         if (!append.logId().orElse(logId).equals(logId)) {
             throw new OtherLogException(append.logId().orElseThrow(), logId);
         }
-        if (append.kind() == Entry.Kind.ERASURE && identity.load().recordVersion() < RecordFormat.WITH_WRITERS) {
-            throw new RequestRefusedException(
-                    Reason.CANNOT_ERASE,
-                    "An erasure needs records of version 3, and not every member has agreed to them. Upgrade and start"
-                            + " all nodes, and remove replicatedlog.record-version from their settings");
-        }
-        if (!append.writer().isEmpty() && log.end() == 0 && awaitsVersions()) {
-            throw new RequestRefusedException(
-                    Reason.READ_ONLY, "The new log waits for the first answer of each member; try again in a moment");
-        }
     }
 
-    /**
-     * A new log is established by a majority, a moment before its last member has agreed to records with writers.
-     * Without this wait, the first entries of a log would lack their writer.
-     */
-    private boolean awaitsVersions() {
-        int wanted = RecordFormat.WITH_WRITERS;
-        return identity.load().recordVersion() < wanted
-                && Math.min(settings.recordVersion(), current.readByAll(wanted)) >= wanted
-                && clock.nowMs() - current.startMs() < FIRST_ANSWERS_MS;
-    }
-
-    /** The label of each record, with as much as all members can read: key, stream, previous entry, and writer. */
+    /** The label of each record, with its key, stream, previous entry and writer. */
     private List<byte[]> labels(Append append, StreamTails.Lookup streams) {
-        int version = identity.load().recordVersion();
-        String writer = version >= RecordFormat.WITH_WRITERS ? append.writer() : "";
+        String writer = append.writer();
         List<String> names = append.streams().names();
         if (names.isEmpty()) {
             return Collections.nCopies(
                     append.messages().size(),
                     RecordFormat.label(append.key(), "", RecordFormat.UNKNOWN_PREVIOUS, append.kind(), writer));
         }
-        List<Long> previous = version > 1
-                ? tails.previous(append.streams(), streams, log.start(), log.end())
-                : Collections.nCopies(names.size(), RecordFormat.UNKNOWN_PREVIOUS);
+        List<Long> previous = tails.previous(append.streams(), streams, log.start(), log.end());
         return IntStream.range(0, names.size())
                 .mapToObj(i -> RecordFormat.label(append.key(), names.get(i), previous.get(i), append.kind(), writer))
                 .toList();
@@ -369,7 +335,7 @@ public final class PrimaryLog {
                     node,
                     settings.url(),
                     knowsMembers ? Optional.empty() : Optional.of(epoch.members()),
-                    identity.load().recordVersion(), // read after the records
+                    RecordFormat.VERSION,
                     records);
         }
     }
@@ -446,31 +412,6 @@ public final class PrimaryLog {
     /** Returns whether a secondary follows the epoch and counts, according to its last answer. */
     public boolean isFollowedBy(Member secondary) {
         return pending.counts(secondary);
-    }
-
-    /**
-     * Raises the version of new records once every member and learner has said in this epoch that it reads that
-     * version. The primary stores the version before it uses it, and so does each secondary; the version never falls.
-     * May force the disk: call it without a lock, after each acknowledgement.
-     */
-    void upgradeRecords() {
-        int used = identity.load().recordVersion();
-        if (used >= settings.recordVersion()) {
-            return;
-        }
-        int highest;
-        synchronized (this) {
-            highest = isEstablished() ? Math.min(settings.recordVersion(), current.readByAll(1)) : used;
-        }
-        if (highest <= used) {
-            return;
-        }
-        try {
-            identity.update(before -> before.withRecords(highest));
-            LOG.info("All members read records of version " + highest + "; the log uses that version from now on");
-        } catch (StorageException e) {
-            LOG.log(FINE, "Cannot store the version of records; the next acknowledgement tries again", e);
-        }
     }
 
     /**
@@ -707,7 +648,8 @@ public final class PrimaryLog {
             throw new IllegalStateException(
                     "Cannot start epoch " + epoch + ": this node has voted in or followed epoch " + before.epoch());
         }
-        Identity started = before.leading(next.currentEpoch(), settings.url(), next.members());
+        Identity started = before.leading(next.currentEpoch(), settings.url(), next.members())
+                .withRecords(RecordFormat.VERSION);
         // A node without a log id has no entries, or restored ones. Those count as committed.
         boolean keepsEntries = before.currentEpoch().isEmpty()
                 || before.isOf(next.currentEpoch().logId());
@@ -719,8 +661,7 @@ public final class PrimaryLog {
             throw new IllegalStateException(
                     "This node followed another epoch before " + next.currentEpoch() + " started");
         }
-        PrimaryEpoch started =
-                new PrimaryEpoch(next, new Member(settings.url()), log.end(), incarnation, clock.nowMs());
+        PrimaryEpoch started = new PrimaryEpoch(next, new Member(settings.url()), log.end(), incarnation);
         Members members = next.members();
         // Keys and conditions apply to all entries below the start, whichever epoch wrote them.
         window.require(log.start(), started.start(), incarnation);

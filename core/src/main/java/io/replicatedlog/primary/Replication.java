@@ -367,7 +367,6 @@ public final class Replication implements SecondaryReplicator.Listener {
         if (log.canBeEstablished() && log.establish()) {
             node.moved().run();
         }
-        log.upgradeRecords();
         if (node.readOnlyMode().isFor(Cause.RECOVERY)) {
             judgeQuorum(); // before the recovery ends: otherwise a new primary reports a lost quorum for a moment
         }

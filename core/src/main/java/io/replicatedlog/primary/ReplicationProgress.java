@@ -5,6 +5,7 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.CallSize;
 import io.replicatedlog.speed.CallLoad;
+import io.replicatedlog.time.Backoff;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;

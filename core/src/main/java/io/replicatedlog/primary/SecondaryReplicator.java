@@ -365,8 +365,7 @@ public final class SecondaryReplicator {
             if (!sent.batch().records().isEmpty()) {
                 meters.acknowledged(sent.batch().records().count(), tookNs);
             }
-            answer.times()
-                    .ifPresent(times -> services.listener().timed(member, tookNs / 1_000_000, sent.load(), times));
+            services.listener().timed(member, tookNs / 1_000_000, sent.load(), answer.times());
         } else if (Failure.isTimeout(Failure.unwrap(failure))) {
             services.listener().timedOut(member, tookNs / 1_000_000);
         }

@@ -13,32 +13,13 @@ import java.util.UUID;
  *     of its current refill; the answer does not count until a batch confirms that number
  * @param members the version of the stored list of members; empty if the batch carried none
  * @param offersToLead whether the node cannot call the primary, but can call a majority
- * @param recordVersion the highest version of records that the node agrees to
- * @param times empty from an earlier release
  */
 public record Acknowledgement(
-        UUID node,
-        long end,
-        long refill,
-        Optional<Members.Version> members,
-        boolean offersToLead,
-        int recordVersion,
-        Optional<NodeTimes> times) {
-
-    /** An answer without times. */
-    public Acknowledgement(
-            UUID node,
-            long end,
-            long refill,
-            Optional<Members.Version> members,
-            boolean offersToLead,
-            int recordVersion) {
-        this(node, end, refill, members, offersToLead, recordVersion, Optional.empty());
-    }
+        UUID node, long end, long refill, Optional<Members.Version> members, boolean offersToLead, NodeTimes times) {
 
     /** The answer of a node that has no trouble to call the primary. */
     public Acknowledgement(UUID node, long end, long refill, Optional<Members.Version> members) {
-        this(node, end, refill, members, false, 1);
+        this(node, end, refill, members, false, NodeTimes.NONE);
     }
 
     /** The answer to a batch that carried no members. */
@@ -52,11 +33,7 @@ public record Acknowledgement(
     }
 
     /** The same answer, with what the node says about itself. */
-    public Acknowledgement with(boolean offers, int agreedVersion) {
-        return new Acknowledgement(node, end, refill, members, offers, agreedVersion, times);
-    }
-
-    public Acknowledgement with(Optional<NodeTimes> measured) {
-        return new Acknowledgement(node, end, refill, members, offersToLead, recordVersion, measured);
+    public Acknowledgement with(boolean offers, NodeTimes measured) {
+        return new Acknowledgement(node, end, refill, members, offers, measured);
     }
 }

@@ -1,7 +1,7 @@
 package io.replicatedlog.protocol;
 
 /**
- * What a secondary has measured about itself, in milliseconds. It travels with each acknowledgement; releases up to 0.9.0 send none.
+ * What a secondary has measured about itself, in milliseconds. It travels with each acknowledgement.
  *
  * @param storeMs from the arrival of the batch to its acknowledgement
  * @param fsyncMs of the last fsync of entries. A repeated batch needs none of its own
@@ -11,4 +11,7 @@ package io.replicatedlog.protocol;
 public record NodeTimes(int storeMs, int fsyncMs, int pauseMs, int peersMs) {
 
     public static final int UNKNOWN = -1;
+
+    /** Of a node that has measured nothing. */
+    public static final NodeTimes NONE = new NodeTimes(0, 0, 0, UNKNOWN);
 }

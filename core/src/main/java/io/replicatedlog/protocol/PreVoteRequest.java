@@ -20,7 +20,7 @@ import java.util.UUID;
  * @param members the members as the candidate knows them; empty if unknown
  * @param known as {@link LogPosition#known}, of the candidate
  * @param keepalive the epoch that the caller is working on, as a candidate or as the primary. The call then asks for nothing, but
- *     keeps the node from starting an election. Releases up to 0.9.0 ignore the field, and answer as for a pre-vote
+ *     keeps the node from starting an election
  */
 public record PreVoteRequest(
         UUID candidate,

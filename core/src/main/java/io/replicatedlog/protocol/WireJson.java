@@ -5,6 +5,7 @@ import io.replicatedlog.identity.Holdings;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
@@ -45,14 +46,12 @@ public final class WireJson {
                 .members()
                 .map(version -> ",\"members\":\"" + version + "\"")
                 .orElse("");
-        String times = acknowledgement
-                .times()
-                .map(own -> ",\"storeMs\":" + own.storeMs() + ",\"fsyncMs\":" + own.fsyncMs() + ",\"pauseMs\":"
-                        + own.pauseMs() + ",\"peersMs\":" + own.peersMs())
-                .orElse("");
+        NodeTimes own = acknowledgement.times();
+        String times = ",\"storeMs\":" + own.storeMs() + ",\"fsyncMs\":" + own.fsyncMs() + ",\"pauseMs\":"
+                + own.pauseMs() + ",\"peersMs\":" + own.peersMs();
         return "{\"end\":" + acknowledgement.end() + ",\"node\":\"" + acknowledgement.node() + "\"" + refill + members
                 + times
-                + (acknowledgement.recordVersion() > 1 ? ",\"recordVersion\":" + acknowledgement.recordVersion() : "")
+                + ",\"recordVersion\":" + RecordFormat.VERSION
                 + (acknowledgement.offersToLead() ? ",\"offersToLead\":true}" : "}");
     }
 
@@ -63,14 +62,11 @@ public final class WireJson {
                 json.containsKey("refill") ? number(json, "refill") : 0,
                 parsed(json, Members.Version::parse),
                 json.getBoolean("offersToLead", false),
-                json.getInt("recordVersion", 1),
-                json.containsKey("storeMs")
-                        ? Optional.of(new NodeTimes(
-                                json.getInt("storeMs", 0),
-                                json.getInt("fsyncMs", 0),
-                                json.getInt("pauseMs", 0),
-                                json.getInt("peersMs", NodeTimes.UNKNOWN)))
-                        : Optional.empty());
+                new NodeTimes(
+                        json.getInt("storeMs", 0),
+                        json.getInt("fsyncMs", 0),
+                        json.getInt("pauseMs", 0),
+                        json.getInt("peersMs", NodeTimes.UNKNOWN)));
     }
 
     public static JsonObject write(LogPosition position) {

@@ -119,11 +119,11 @@ final class ExpiredEntries {
                 "Old entries are kept, because timestamps look wrong: the oldest entry is from "
                         + Instant.ofEpochMilli(oldest)
                         + ", this node's clock is at " + Instant.ofEpochMilli(wallClockMs)
-                        + ", and replicatedlog.retention-ms is "
+                        + ", and replicatedlog.retention is "
                         + keptMs
                         + " ms. Check the clock. If it is right, a backup was restored, the log had a long pause,"
                         + " or the setting is new: trimming resumes after this node has run for that time and accepted"
-                        + " appends. To trim now, use POST /api/v1/trim; to keep the entries, raise retention-ms");
+                        + " appends. To trim now, use POST /api/v1/trim; to keep the entries, raise retention");
     }
 
     private long expiredByTimestamp(long from, long committed, long expiryMs) {

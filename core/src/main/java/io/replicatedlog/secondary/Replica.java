@@ -60,7 +60,6 @@ public final class Replica {
     private final Listener listener;
     private final RandomGenerator random;
     private final Clock clock;
-    private final int recordVersion;
 
     /** Decides which callers are accepted, and stores votes and epochs. Changes them under the monitor. */
     private final EpochGuard epochGuard;
@@ -136,8 +135,8 @@ public final class Replica {
         default void moved() {}
 
         /** The times for an acknowledgement. Called without the monitor. */
-        default Optional<NodeTimes> times(int storeMs) {
-            return Optional.empty();
+        default NodeTimes times(int storeMs) {
+            return NodeTimes.NONE;
         }
 
         /** Returns whether this node offers to replace the primary of an epoch. Called without the monitor. */
@@ -181,7 +180,6 @@ public final class Replica {
      * @param requireResponsive throws a {@link StorageException} while the disk does not answer, so that calls do not
      *     pile up
      * @param random draws the numbers of refills
-     * @param recordVersion the highest version of records that this node agrees to
      */
     public Replica(
             Log log,
@@ -191,8 +189,7 @@ public final class Replica {
             Listener listener,
             RandomGenerator random,
             ReorderBounds bounds,
-            Clock clock,
-            int recordVersion) {
+            Clock clock) {
         this.log = log;
         this.store = store;
         this.committed = committed;
@@ -200,7 +197,6 @@ public final class Replica {
         this.listener = listener;
         this.random = random;
         this.clock = clock;
-        this.recordVersion = recordVersion;
         this.epochGuard = new EpochGuard(store);
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
         this.comparison = new LogComparison(log, committed, epochGuard);
@@ -261,9 +257,8 @@ public final class Replica {
             LOG.info("Following primary " + batch.primary() + " in " + batch.currentEpoch() + ", from offset "
                     + before.end() + " on");
         }
-        return acknowledgement
-                .with(listener.offersToReplace(batch.currentEpoch()), recordVersion)
-                .with(listener.times((int) (clock.nowMs() - arrivedMs)));
+        return acknowledgement.with(
+                listener.offersToReplace(batch.currentEpoch()), listener.times((int) (clock.nowMs() - arrivedMs)));
     }
 
     /** The steps are those of the receiver of AppendEntries (Ongaro and Ousterhout, 2014, figure 2). */

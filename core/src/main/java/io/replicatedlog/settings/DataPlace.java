@@ -16,8 +16,8 @@ final class DataPlace {
     private DataPlace() {}
 
     /**
-     * A relative path starts at the directory of the command. Earlier releases started at the working directory of the
-     * server; a log that is there stays in use.
+     * A relative path starts at the directory of the command. A log that is already stored under that path in the working
+     * directory of the server stays in use.
      *
      * @throws ConfigurationException if the server or its launcher would delete the directory
      */

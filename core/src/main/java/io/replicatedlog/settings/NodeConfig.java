@@ -23,7 +23,6 @@ import java.util.OptionalInt;
  * @param requestTimeoutMs the time-out of one replicate or heartbeat call, in milliseconds
  * @param heartbeatPeriodMs between two heartbeats to one secondary, in milliseconds
  * @param storage where the log is stored
- * @param recordVersion the highest version of records that this node agrees to
  * @param recoveryAnswers how many votes of other nodes suffice to become primary, if an operator has set a number
  * @param access TLS and authentication
  * @param usesChannels whether small batches may travel in long calls between nodes
@@ -44,7 +43,6 @@ public record NodeConfig(
         int requestTimeoutMs,
         int heartbeatPeriodMs,
         StorageConfig storage,
-        int recordVersion,
         OptionalInt recoveryAnswers,
         Access access,
         boolean usesChannels,

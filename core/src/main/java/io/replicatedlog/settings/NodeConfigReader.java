@@ -1,6 +1,5 @@
 package io.replicatedlog.settings;
 
-import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.RetentionAge;
 import io.replicatedlog.syntax.Age;
 import java.net.InetAddress;
@@ -84,6 +83,7 @@ public final class NodeConfigReader {
     }
 
     public NodeConfig read() {
+        RemovedSettings.reject(launch);
         NodeConfig.Access access = access();
         checkTelemetry();
         URI url = url(access.tls());
@@ -108,7 +108,6 @@ public final class NodeConfigReader {
                 number("REQUEST_TIMEOUT_MILLISECONDS", 2_000, 10, 600_000),
                 number("HEALTHCHECK_PERIOD_MILLISECOND", 500, 10, 600_000),
                 storage,
-                number("replicatedlog.record-version", RecordFormat.VERSION, 1, RecordFormat.VERSION),
                 recoveryAnswers(most),
                 access,
                 isOn("replicatedlog.channels", true),
@@ -226,7 +225,7 @@ public final class NodeConfigReader {
     /**
      * The idle time after which the primary probes a secondary. The primary checks for idle connections eight times in
      * each election time-out: with three eighths, every secondary receives a call within half of the time-out, and none
-     * starts an election. Larger values are accepted for compatibility, and reduced.
+     * starts an election. A larger value is reduced.
      */
     private int idleProbeMs(int electionTimeoutMs) {
         String property = "replicatedlog.idle-probe-ms";
@@ -367,8 +366,8 @@ public final class NodeConfigReader {
         }
         RetentionAge age = configured.get();
         keep.filter(least -> age.ms() < least.ms()).ifPresent(least -> {
-            String allowed = least.isForever() ? "no value" : "at least " + age.format(least);
-            throw contradicts(least, age.property(), age.text(), allowed);
+            String allowed = least.isForever() ? "no value" : "at least " + least.text();
+            throw contradicts(least, RetentionAge.PROPERTY, age.text(), allowed);
         });
         return OptionalLong.of(age.ms());
     }
@@ -469,14 +468,6 @@ public final class NodeConfigReader {
         }
     }
 
-    /** A line for each setting that is set, but has lost its meaning. */
-    public List<String> obsolete() {
-        return value("replicatedlog.warm-up").stream()
-                .map(any ->
-                        "replicatedlog.warm-up has no effect, and can be removed: a node sends no requests to itself")
-                .toList();
-    }
-
     private boolean isOn(String property, boolean byDefault) {
         String value = value(property, byDefault ? "on" : "off").strip();
         if (!value.equals("on") && !value.equals("off")) {
@@ -516,8 +507,7 @@ public final class NodeConfigReader {
     }
 
     /**
-     * A number of bytes that must fit in the heap. Larger values are accepted for compatibility, and reduced to the
-     * largest that fits.
+     * A number of bytes that must fit in the heap. A larger value is reduced to the largest that fits.
      *
      * @param fits the largest value that fits, at least {@code min}
      */

@@ -76,7 +76,7 @@ public final class StreamRules {
                 items(settings.apply(PROTECT)).map(StreamRules::protection).toList(),
                 items(settings.apply(EXPIRE)).map(StreamRules::expiry).toList(),
                 hasKeep);
-        if (hasKeep) { // other settings may be those of an earlier release, which must stay valid
+        if (hasKeep) {
             rules.expire().forEach(rules::refuseMinutes);
         }
         return rules;

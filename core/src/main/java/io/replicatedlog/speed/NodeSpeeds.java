@@ -87,7 +87,7 @@ public final class NodeSpeeds {
 
     /**
      * Returns whether a secondary would be a far quicker primary than this slow one, and is not turning slow itself. That needs a
-     * measurement, which a node of an earlier release lacks.
+     * measurement.
      */
     public synchronized boolean isQuickerThan(SlowNode primary, Member secondary, List<Member> members) {
         OptionalLong ms = comparable(self, primary.cause(), secondary).usualMs(clock.nowMs());

@@ -45,7 +45,7 @@ class PositionChangesTest {
             next:3,failed:3,aside:[3]                | set-aside 4 | next:5,failed:4,aside:[3]
             next:3,owner:O,attempts:2,waiting:W      | set-aside 3 | next:4,owner:O,failed:1,serial:0
             next:3,owner:O,aware:O                   | set-aside 3 | next:3,owner:O,aware:O,aside:[3],failed:1,serial:0
-            next:3,owner:O,aware:W                   | set-aside 4 | an instance from before release 0.6.0
+            next:3,owner:O,aware:W                   | set-aside 4 | which has not set "aware"
             next:3,retried:7,retryUntil:10,owner:O   | set-aside 0 | next:3,retried:8,retryUntil:10,owner:O,failed:3,serial:0
             next:3,retried:7,retryUntil:10           | set-aside 1 | next:3,retried:7,retryUntil:10,failed:3,closed:[8]
             next:3,failed:3                          | set-aside 1 | unchanged
@@ -56,7 +56,7 @@ class PositionChangesTest {
             next:3,failed:3,owner:O                  | retry 0     | next:3,failed:3,owner:O,retried:7,retryUntil:8,serial:0
             next:3,failed:3                          | retry 1     | next:3,failed:3,retried:7,retryOnly:[8]
             next:3,failed:3,retryOnly:[8]            | retry 0     | next:3,failed:3,retried:7,retryUntil:9
-            next:3,failed:3,owner:O                  | retry 1     | an instance from before release 0.6.0
+            next:3,failed:3,owner:O                  | retry 1     | which has not set "aware"
             next:3,failed:3                          | retry 8     | not that of its record
             next:3,failed:3,closed:[8]               | retry 1     | has no failed entry at offset 1
             next:3,failed:3,lostBelow:1              | dismiss 1   | next:3,failed:2,lostBelow:1,retried:7,closed:[8]
@@ -70,7 +70,7 @@ class PositionChangesTest {
             next:3                                   | rewind -1   | Invalid offset -1
             next:3,failed:3,aside:[4]                | set-aside 4 | has passed offset 4
             next:3,failed:3,retryOnly:[7]            | set-aside 1 | unchanged
-            next:3,failed:3,owner:O                  | dismiss 1   | an instance from before release 0.6.0
+            next:3,failed:3,owner:O                  | dismiss 1   | which has not set "aware"
             next:3,failed:3,owner:O,aware:O          | dismiss 1   | next:3,failed:2,owner:O,aware:O,retried:7,closed:[8],serial:0
             next:3,failed:3,retried:7,retryUntil:8   | dismiss 2   | next:3,failed:2,retried:7,retryUntil:8,closed:[9]
             next:3,failed:3                          | before 8    | next:3,failed:2,retried:8

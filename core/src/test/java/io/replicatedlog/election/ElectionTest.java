@@ -60,8 +60,7 @@ class ElectionTest {
             Replica.Listener.NONE,
             new Random(1),
             new Replica.ReorderBounds(10, 10_000),
-            new ManualTime(),
-            1);
+            new ManualTime());
     private final Log secondLog = logOf(5, "a", "b", "c");
     private final FakeMember second = new FakeMember(2, secondLog);
     private final FakeMember third = new FakeMember(3, logOf(5, "a"));

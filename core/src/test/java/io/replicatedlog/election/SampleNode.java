@@ -23,7 +23,6 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendDeadlines;
-import io.replicatedlog.primary.Backoff;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PendingAppends.Outcome;
@@ -42,6 +41,7 @@ import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.streams.SampleStreams;
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.ManualTime;
 import io.replicatedlog.tracing.Tracing;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ final class SampleNode {
                 new PendingReads(100, Runnable::run),
                 SampleStreams.of(log, committed),
                 new PrimaryLog.Settings(
-                        self.url(), 100, new IdempotencyWindow.Limits(100, 100_000), SampleStreams.MOST, 1),
+                        self.url(), 100, new IdempotencyWindow.Limits(100, 100_000), SampleStreams.MOST),
                 time,
                 Runnable::run);
         replica = new Replica(
@@ -134,8 +134,7 @@ final class SampleNode {
                 listener(),
                 new Random(1),
                 new Replica.ReorderBounds(10, 10_000),
-                time,
-                1);
+                time);
         Heartbeats heartbeats = new Heartbeats(
                 any -> () -> CompletableFuture.completedFuture(Optional.empty()),
                 500,

@@ -317,8 +317,7 @@ class TakeOverTest {
                 Replica.Listener.NONE,
                 new Random(1),
                 new Replica.ReorderBounds(1, 1),
-                new ManualTime(),
-                1);
+                new ManualTime());
     }
 
     /** Copies the whole log on this thread. */

@@ -225,15 +225,6 @@ class ErasingNodeTest extends LoneNode {
     }
 
     @Test
-    void shouldRefuseAnErasureUntilEveryMemberReadsIt() {
-        settings.put("replicatedlog.record-version", "2");
-        start();
-        append("customer-1", "a secret");
-
-        assertRefused(Reason.CANNOT_ERASE, () -> erase("customer-1"));
-    }
-
-    @Test
     void shouldNotConfirmAnErasureThatIsNotCommitted() {
         start();
         append("customer-1", "a secret");

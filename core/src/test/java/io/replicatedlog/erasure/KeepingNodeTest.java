@@ -141,8 +141,8 @@ class KeepingNodeTest extends LoneNode {
 
     @ParameterizedTest
     @CsvSource({
-        "60s, replicatedlog.retention-ms, 59999, at least 60000",
-        "forever, replicatedlog.retention-ms, 59999, no value",
+        "60s, replicatedlog.retention, 59s, at least 60s",
+        "forever, replicatedlog.retention, 59s, no value",
         "forever, replicatedlog.retention-bytes, 5000, no value"
     })
     void shouldNotStartWithARetentionThatContradictsIt(String keep, String property, String value, String allowed) {
@@ -156,7 +156,7 @@ class KeepingNodeTest extends LoneNode {
     @ParameterizedTest
     @CsvSource({
         "replicatedlog.retention, 60s, 1",
-        "replicatedlog.retention-ms, 60000, 1",
+        "replicatedlog.retention, 60s, 1",
         "replicatedlog.retention-bytes, 60000, 0",
         "replicatedlog.keep, 60s, 0"
     })

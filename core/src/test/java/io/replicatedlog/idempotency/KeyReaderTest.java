@@ -53,7 +53,7 @@ class KeyReaderTest {
             SampleNodes.pending(3, committed),
             new PendingReads(1, Runnable::run),
             SampleStreams.of(new InMemoryLog(1), committed),
-            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(100_000, 1_000), SampleStreams.MOST, 1),
+            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(100_000, 1_000), SampleStreams.MOST),
             new ManualTime(),
             background);
 

@@ -50,7 +50,7 @@ public class IdempotencyLinearizabilityTest {
             SampleNodes.pending(1),
             new PendingReads(0, Runnable::run),
             SampleStreams.of(log, new CommittedOffset(0)),
-            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(3, 1_000), SampleStreams.MOST, 1),
+            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(3, 1_000), SampleStreams.MOST),
             new ManualTime(),
             reading::set);
 

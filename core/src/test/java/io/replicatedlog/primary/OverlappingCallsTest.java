@@ -36,22 +36,11 @@ class OverlappingCallsTest extends SampleReplicator {
     void shouldOverlapCallsOnlyWhereTheyWaitForTheNetwork(String name, int tripMs, int fsyncMs, int calls) {
         wake();
         node.time.advance(tripMs + fsyncMs);
-        answer(0, acknowledgement(0, 0).with(Optional.of(new NodeTimes(fsyncMs, fsyncMs, 0, NodeTimes.UNKNOWN))));
+        answer(0, acknowledgement(0, 0).with(false, new NodeTimes(fsyncMs, fsyncMs, 0, NodeTimes.UNKNOWN)));
 
         send(3);
 
         assertThat(peer.calls() - 1).isEqualTo(calls);
-    }
-
-    @Test
-    void shouldSendOneCallAtATimeToAnEarlierRelease() {
-        wake();
-        node.time.advance(TRIP_MS);
-        answer(0);
-
-        send(3);
-
-        assertThat(peer.calls() - 1).isEqualTo(1);
     }
 
     @Test
@@ -304,7 +293,6 @@ class OverlappingCallsTest extends SampleReplicator {
     }
 
     private static Acknowledgement acknowledgement(long end, long refill) {
-        return new Acknowledgement(FIRST_NODE, end, refill)
-                .with(Optional.of(new NodeTimes(0, 0, 0, NodeTimes.UNKNOWN)));
+        return new Acknowledgement(FIRST_NODE, end, refill);
     }
 }

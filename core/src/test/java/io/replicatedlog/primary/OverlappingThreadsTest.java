@@ -11,16 +11,15 @@ import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.UnaskedPeer;
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import io.replicatedlog.tracing.Tracing;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -61,8 +60,7 @@ class OverlappingThreadsTest {
                 travel();
                 long held = store(batch);
                 travel();
-                return CompletableFuture.completedFuture(new Acknowledgement(new UUID(9, 1), held, 0)
-                        .with(Optional.of(new NodeTimes(0, 0, 0, NodeTimes.UNKNOWN))));
+                return CompletableFuture.completedFuture(new Acknowledgement(new UUID(9, 1), held, 0));
             } catch (IOException e) {
                 return CompletableFuture.failedFuture(e);
             } finally {

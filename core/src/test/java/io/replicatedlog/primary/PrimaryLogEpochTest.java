@@ -18,6 +18,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.InMemoryLog;
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
@@ -125,7 +126,7 @@ class PrimaryLogEpochTest {
                         7,
                         false,
                         Optional.of(MEMBERS),
-                        1));
+                        RecordFormat.VERSION));
         node.acknowledge(1, SEVENTH, 0);
         node.acknowledge(1, SEVENTH, 0);
         primary.establish();

@@ -7,6 +7,7 @@ import io.replicatedlog.Seeds;
 import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.primary.ReplicationProgress.Answer;
 import io.replicatedlog.primary.ReplicationProgress.Call;
+import io.replicatedlog.time.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

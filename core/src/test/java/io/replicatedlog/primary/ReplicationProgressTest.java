@@ -7,6 +7,7 @@ import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.primary.ReplicationProgress.Answer;
 import io.replicatedlog.primary.ReplicationProgress.Call;
 import io.replicatedlog.primary.ReplicationProgress.State;
+import io.replicatedlog.time.Backoff;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

@@ -17,6 +17,7 @@ import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.streams.SampleStreams;
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.ManualTime;
 import io.replicatedlog.tracing.Tracing;
 import java.net.URI;
@@ -71,10 +72,6 @@ public final class SamplePrimary {
     }
 
     SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys, int maxWaiting) {
-        this(log, identity, keys, maxWaiting, 1);
-    }
-
-    SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys, int maxWaiting, int recordVersion) {
         this.log = log;
         this.identity = identity;
         this.committed = new CommittedOffset(identity.load().committed());
@@ -85,7 +82,7 @@ public final class SamplePrimary {
                 pending,
                 new PendingReads(MAX_READS, answers),
                 SampleStreams.of(log, committed),
-                new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST, recordVersion),
+                new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST),
                 time,
                 Runnable::run);
     }

@@ -45,12 +45,12 @@ class WireJsonTest {
     }
 
     @Test
-    void shouldCarryTheTimesOfAnAcknowledgementOnlyIfItHasThem() {
+    void shouldCarryTheTimesOfAnAcknowledgement() {
         Acknowledgement plain = new Acknowledgement(NODE, 17, 0);
-        assertThat(parse(WireJson.write(plain))).containsOnlyKeys("end", "node");
+        assertThat(parse(WireJson.write(plain)).getInt("recordVersion")).isEqualTo(3);
 
         for (int peersMs : new int[] {NodeTimes.UNKNOWN, 0, 6}) {
-            Acknowledgement timed = plain.with(Optional.of(new NodeTimes(3, 4, 5, peersMs)));
+            Acknowledgement timed = plain.with(false, new NodeTimes(3, 4, 5, peersMs));
 
             assertThat(WireJson.acknowledgement(parse(WireJson.write(timed)))).isEqualTo(timed);
         }

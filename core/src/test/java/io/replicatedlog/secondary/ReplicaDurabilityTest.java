@@ -238,8 +238,7 @@ class ReplicaDurabilityTest extends ReplicaFixture {
                 Replica.Listener.NONE,
                 new Random(1),
                 LARGE_BUFFER,
-                new ManualTime(),
-                1);
+                new ManualTime());
 
         assertThatThrownBy(() -> receive(batch(FIRST, 0, 0, ""))).isInstanceOf(StorageException.class);
         assertThatThrownBy(() -> replica.vote(request(5, ONE))).isInstanceOf(StorageException.class);

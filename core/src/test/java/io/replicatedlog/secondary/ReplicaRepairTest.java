@@ -104,8 +104,7 @@ class ReplicaRepairTest extends ReplicaFixture {
                     Replica.Listener.NONE,
                     new Random(1),
                     LARGE_BUFFER,
-                    new ManualTime(),
-                    1);
+                    new ManualTime());
         }
 
         private List<Peer> others() {

@@ -61,17 +61,6 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void shouldAcceptTheSettingOfTheWarmUpAndSayThatItHasNoEffect() {
-        assertThat(read("replicatedlog.warm-up", "on")).isEqualTo(read());
-        assertThat(new NodeConfigReader(name -> Optional.of("on"), 1 << 30, type -> false).obsolete())
-                .singleElement()
-                .asString()
-                .startsWith("replicatedlog.warm-up has no effect");
-        assertThat(new NodeConfigReader(name -> Optional.empty(), 1 << 30, type -> false).obsolete())
-                .isEmpty();
-    }
-
-    @Test
     void shouldHaveDefaultsThatFitTogether() {
         NodeConfig config = read();
         NodeConfig.Bounds bounds = config.bounds();
@@ -248,7 +237,6 @@ class NodeConfigReaderTest {
             replicatedlog.election-timeout-ms,    electionTimeoutMs,  70001
             REQUEST_TIMEOUT_MILLISECONDS,         requestTimeoutMs,   70001
             HEALTHCHECK_PERIOD_MILLISECOND,       heartbeatPeriodMs,  70001
-            replicatedlog.record-version,         recordVersion,      2
             replicatedlog.max-log-bytes,          maxLogBytes,        70001
             replicatedlog.segment-bytes,          segmentBytes,       70001
             replicatedlog.disk-reserve-bytes,     reserveBytes,       70001
@@ -309,7 +297,7 @@ class NodeConfigReaderTest {
         assertThat(small.reserveBytes()).isZero();
         assertThat(small.retentionBytes()).isEmpty();
         assertThat(small.retentionMs()).isEmpty();
-        StorageConfig kept = read("replicatedlog.retention-bytes", "5000", "replicatedlog.retention-ms", "60000")
+        StorageConfig kept = read("replicatedlog.retention-bytes", "5000", "replicatedlog.retention", "60s")
                 .storage();
         assertThat(kept.retentionBytes()).hasValue(5_000);
         assertThat(kept.retentionMs()).hasValue(60_000);

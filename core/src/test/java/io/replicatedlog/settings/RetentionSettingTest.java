@@ -12,42 +12,50 @@ class RetentionSettingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            1s      | ''      | '' | 1000
-            ' 30d ' | ''      | '' | 2592000000
-            1mo     | ''      | '' | 2678400000
-            1h      | 3600000 | '' | 3600000
-            ''      | 5000    | '' | 5000
-            24h     | ''      | 1d | 86400000
+            1s      | '' | 1000
+            ' 30d ' | '' | 2592000000
+            1mo     | '' | 2678400000
+            24h     | 1d | 86400000
             """)
-    void shouldReadTheAge(String age, String ms, String keep, long expectedMs) {
-        assertThat(read(age, ms, keep).retentionMs()).hasValue(expectedMs);
+    void shouldReadTheAge(String age, String keep, long expectedMs) {
+        assertThat(read(age, keep).retentionMs()).hasValue(expectedMs);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            30      | ''      | ''      | with a unit
-            5000    | 5000    | ''      | with a unit
-            6M      | ''      | ''      | with a unit
-            0       | ''      | ''      | above zero
-            0d      | ''      | ''      | above zero
-            -1d     | ''      | ''      | above zero
-            forever | ''      | ''      | leave it unset
-            6m      | ''      | ''      | write 6mo for months, or 360s
-            1h      | 3599999 | ''      | replicatedlog.retention-ms=3599999; remove one
-            1h      | 3600001 | ''      | replicatedlog.retention-ms=3600001; remove one
-            23h     | ''      | 1d      | at least 1d, because of replicatedlog.keep=1d
-            7y      | ''      | forever | no value, because of replicatedlog.keep=forever
+            30      | ''      | with a unit
+            6M      | ''      | with a unit
+            0       | ''      | above zero
+            0d      | ''      | above zero
+            -1d     | ''      | above zero
+            forever | ''      | leave it unset
+            6m      | ''      | write 6mo for months, or 360s
+            23h     | 1d      | at least 1d, because of replicatedlog.keep=1d
+            7y      | forever | no value, because of replicatedlog.keep=forever
             """)
-    void shouldRejectAnAmbiguousOrConflictingAge(String age, String ms, String keep, String advice) {
-        assertThatThrownBy(() -> read(age, ms, keep))
+    void shouldRejectAnAmbiguousOrConflictingAge(String age, String keep, String advice) {
+        assertThatThrownBy(() -> read(age, keep))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith("replicatedlog.retention is \"" + age + "\"")
                 .hasMessageContaining(advice);
     }
 
-    private static StorageConfig read(String age, String ms, String keep) {
-        Map<String, String> values =
-                Map.of("replicatedlog.retention", age, "replicatedlog.retention-ms", ms, Keep.PROPERTY, keep);
+    @ParameterizedTest
+    @CsvSource({
+        "replicatedlog.retention-ms, 3600000, with a unit in replicatedlog.retention",
+        "replicatedlog.record-version, 3, remove it from every member"
+    })
+    void shouldStopForARemovedSettingAndNameTheStep(String name, String value, String step) {
+        Map<String, String> values = Map.of(name, value, "replicatedlog.retention", "1h");
+
+        assertThatThrownBy(
+                        new NodeConfigReader(any -> Optional.ofNullable(values.get(any)), 1 << 30, type -> false)::read)
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll(name, "was removed", step);
+    }
+
+    private static StorageConfig read(String age, String keep) {
+        Map<String, String> values = Map.of("replicatedlog.retention", age, Keep.PROPERTY, keep);
         return new NodeConfigReader(name -> Optional.ofNullable(values.get(name)), 1 << 30, type -> false)
                 .read()
                 .storage();

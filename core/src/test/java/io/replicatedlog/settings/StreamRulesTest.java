@@ -149,7 +149,7 @@ class StreamRulesTest {
     }
 
     @Test
-    void shouldGiveNewUnitsTheFingerprintThatEarlierReleasesHaveForDays() {
+    void shouldGiveWeeksAndMonthsTheFingerprintOfTheirDays() {
         assertThat(rules("", "a*=1w,ab*=6mo,b=1s").expiryText()).isEqualTo("[b=1000, ab*=15897600000, a*=604800000]");
     }
 }

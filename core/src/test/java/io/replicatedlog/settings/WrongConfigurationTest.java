@@ -213,7 +213,6 @@ class WrongConfigurationTest {
         "replicatedlog.max-forwarded, 1, 1000000",
         "replicatedlog.election-timeout-ms, 50, 600000",
         "replicatedlog.retention-bytes, 4096, 2305843009213693951",
-        "replicatedlog.retention-ms, 1000, 2305843009213693951",
         "replicatedlog.idle-probe-ms, 10, 1500"
     })
     void shouldRefuseANumberOutOfItsRangeAndAcceptBothEnds(String property, long min, long max) {

@@ -51,7 +51,7 @@ final class Cluster {
     private static Retention.Limits retention(Random random) {
         return random.nextBoolean()
                 ? new Retention.Limits(OptionalLong.of(4_096 + random.nextInt(4_000)), OptionalLong.empty())
-                : new Retention.Limits(OptionalLong.empty(), OptionalLong.of(1_000 + random.nextInt(1_000)));
+                : new Retention.Limits(OptionalLong.empty(), OptionalLong.of(1_000L * (1 + random.nextInt(2))));
     }
 
     /** The nodes that create the log. Each other node waits until an operator adds it. */

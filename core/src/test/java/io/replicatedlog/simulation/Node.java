@@ -107,11 +107,6 @@ final class Node {
         });
     }
 
-    /** The highest version of records that this node has ever agreed to. */
-    int recordVersion() {
-        return factory.recordVersion();
-    }
-
     /** Sets {@code replicatedlog.recovery-answers=0} for all later starts. */
     void permitRecovery() {
         factory.permitRecovery();

@@ -7,7 +7,6 @@ import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
@@ -48,7 +47,6 @@ final class NodeFactory {
     private final Cluster cluster;
     private final Run run;
     private boolean isRecoveryPermitted;
-    private int recordVersion = 1;
 
     NodeFactory(Node node, Cluster cluster, Run run) {
         this.node = node;
@@ -58,10 +56,6 @@ final class NodeFactory {
 
     void permitRecovery() {
         isRecoveryPermitted = true;
-    }
-
-    int recordVersion() {
-        return recordVersion;
     }
 
     /** @throws ProcessEndedError if the disk fails */
@@ -116,12 +110,6 @@ final class NodeFactory {
         settings.put("replicatedlog.backoff-cap-ms", run.pace.backoffCapMs());
         settings.put("replicatedlog.idempotency-entries", 20); // so low that clients often repeat a forgotten key
         settings.put("replicatedlog.idempotency-ms", Integer.MAX_VALUE);
-        // A node may start as an earlier release, until one of its restarts.
-        if (recordVersion < RecordFormat.VERSION) {
-            int release = run.kind == Kind.STREAMS ? 1 + run.random.nextInt(8) : RecordFormat.VERSION;
-            recordVersion = Math.max(recordVersion, Math.min(release, RecordFormat.VERSION));
-        }
-        settings.put("replicatedlog.record-version", recordVersion);
         settings.put("replicatedlog.erase-period-ms", run.kind.erases() ? 100 + run.random.nextInt(1_500) : 60_000);
         if (run.kind == Kind.SHARED) {
             settings.put("replicatedlog.max-waiting-appends", 3);
@@ -130,7 +118,7 @@ final class NodeFactory {
             settings.put("replicatedlog.recovery-answers", 0);
         }
         cluster.retention.bytes().ifPresent(bytes -> settings.put("replicatedlog.retention-bytes", bytes));
-        cluster.retention.ms().ifPresent(ms -> settings.put("replicatedlog.retention-ms", ms));
+        cluster.retention.ms().ifPresent(ms -> settings.put("replicatedlog.retention", ms / 1_000 + "s"));
         settings.putAll(given);
         return new NodeConfigReader(
                         name -> Optional.ofNullable(settings.get(name)).map(Object::toString), 1 << 30, type -> false)

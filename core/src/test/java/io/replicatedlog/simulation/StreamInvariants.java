@@ -30,27 +30,18 @@ final class StreamInvariants {
         this.run = run;
     }
 
-    /** Checks that this node receives only records that it can read, and stores their version first. */
+    /** Checks that this node stores the version of records first. */
     void checkReceived(Batch batch) {
-        run.invariants.check(() -> {
-            assertThat(batch.recordVersion() <= node.recordVersion())
-                    .as("%s reads records of version %d", node, batch.recordVersion())
-                    .isTrue();
-            assertThat(node.identity().recordVersion())
-                    .as("the version of records that %s has stored", node)
-                    .isGreaterThanOrEqualTo(batch.recordVersion());
-        });
+        run.invariants.check(() -> assertThat(node.identity().recordVersion())
+                .as("the version of records that %s has stored", node)
+                .isGreaterThanOrEqualTo(batch.recordVersion()));
     }
 
-    /** Checks that records of a version exist only in a log whose members have all agreed to them, and are declared. */
+    /** Checks that this node has stored the version of the records that it sends. */
     void checkSent(Batch batch) {
         run.invariants.check(() -> assertThat(batch.records().version())
                 .as("the version of the records that %s sends", node)
-                .isLessThanOrEqualTo(batch.recordVersion()));
-        run.invariants.check(() -> assertThat(node.members().stream()
-                        .allMatch(member -> batch.records().version() <= member.recordVersion()))
-                .as("all members read the records that %s sends", node)
-                .isTrue());
+                .isLessThanOrEqualTo(node.identity().recordVersion()));
     }
 
     /** @param committed the messages from offset 0 on */

@@ -19,7 +19,6 @@ class NodeSpeedsTest {
     private final Member primary = member(0);
     private final NodeSpeeds speeds = new NodeSpeeds(primary, time);
 
-    /** A node of an earlier release reports no times. */
     @ParameterizedTest
     @CsvSource({"3, 0, false", "3, 1, false", "3, 2, true", "5, 2, false", "5, 3, true"})
     void shouldCountOnlySecondariesThatReportTheirTimes(int nodes, int reporting, boolean isSlow) {

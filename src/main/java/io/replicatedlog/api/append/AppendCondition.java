@@ -132,7 +132,7 @@ public record AppendCondition(String key, OptionalLong since, Set<Long> expected
                         + " printable ASCII characters, such as a random UUID; in quotes if it has spaces");
     }
 
-    /** Quotes a key only if it needs that, because earlier releases know no escapes in quotes. */
+    /** Quotes a key that needs it. */
     static String asHeader(String key) {
         return key.contains(" ") || key.contains("\"")
                 ? '"' + key.replace("\\", "\\\\").replace("\"", "\\\"") + '"'

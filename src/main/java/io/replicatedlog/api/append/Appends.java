@@ -213,7 +213,7 @@ public class Appends {
         });
     }
 
-    /** The status 403 ends the consumers of all releases. They would repeat any other refusal for ever. */
+    /** The status 403 ends a consumer, which would retry any other refusal for ever. */
     private CompletionStage<AppendResult> refuseName(AppendRequest request) {
         return Failure.staged(node.witnesses()::awaitPresent)
                 .handleAsync(

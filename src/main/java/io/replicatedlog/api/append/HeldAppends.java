@@ -3,6 +3,7 @@ package io.replicatedlog.api.append;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.util.ArrayList;
@@ -29,8 +30,8 @@ final class HeldAppends {
 
     static final String FAIL_OVER = "fail-over";
 
-    private static final long LOOK_MS = 10;
-    private static final long MAX_PAUSE_MS = 160;
+    private static final int LOOK_MS = 10;
+    private static final Backoff PAUSES = new Backoff(LOOK_MS, 160);
 
     /** Refusals that prove that no earlier attempt with the same key has stored the messages. */
     private static final Set<ProblemType> DECISIVE = Set.of(ProblemType.END_MOVED, ProblemType.KEY_REUSED);
@@ -143,7 +144,7 @@ final class HeldAppends {
         private final long startMs = clock.nowMs();
 
         private long deadlineMs = Long.MAX_VALUE;
-        private long pauseMs;
+        private int failures;
         private long dueMs;
         private CompletableFuture<Void> pause;
 
@@ -165,7 +166,7 @@ final class HeldAppends {
 
         void resume() {
             long now = changes.get();
-            pauseMs = now == knownChanges ? pauseMs : 0;
+            failures = now == knownChanges ? failures : 0;
             knownChanges = now;
             pause.complete(null);
         }
@@ -183,8 +184,8 @@ final class HeldAppends {
             if (results.stream().anyMatch(this::mayPass) && isSafeToRepeat(results) && !shutdown.isStopping()) {
                 long patientUntilMs = Math.min(startMs + submission.timeoutMs(), clock.nowMs() + PATIENCE_MS);
                 deadlineMs = Math.min(deadlineMs, patientUntilMs);
-                dueMs = clock.nowMs() + pauseMs;
-                pauseMs = Math.min(MAX_PAUSE_MS, Math.max(LOOK_MS, 2 * pauseMs));
+                dueMs = clock.nowMs() + (failures == 0 ? 0 : PAUSES.boundMs(failures));
+                failures++;
                 CompletableFuture<Void> next = new CompletableFuture<>();
                 pause = next;
                 boolean wasInDoubt = isInDoubt;

@@ -38,10 +38,9 @@ final class ForwardBatcher {
     private static final int AT_ONCE = 2;
 
     /**
-     * The statuses after which an append was not attempted, and is sent alone: the primary is of an earlier release or has
-     * lower limits, or a neighbour has failed.
+     * The statuses after which an append was not attempted, and is sent alone: the primary has lower limits, or a neighbour has failed.
      */
-    private static final Set<Integer> NOT_ATTEMPTED = Set.of(404, 413, 424);
+    private static final Set<Integer> NOT_ATTEMPTED = Set.of(413, 424);
 
     private final Sender sender;
     private final Executor executor;

@@ -102,8 +102,6 @@ public class ReplicateResource {
         return acknowledge(replica.receive(request.sender(), request.entries(followed)));
     }
 
-    // The paths /promise, /question and /stand have the names of earlier versions, for rolling upgrades.
-
     /** A vote request. The answer is this node's position: {@link WireJson}. */
     @POST
     @Path("/promise")

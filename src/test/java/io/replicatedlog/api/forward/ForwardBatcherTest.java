@@ -59,13 +59,12 @@ class ForwardBatcherTest {
         assertThat(text(answers.get(1))).isEqualTo("200 " + STORED);
     }
 
-    /** The primary is of an earlier release, or has lower limits. */
-    @ParameterizedTest
-    @ValueSource(ints = {404, 413})
-    void shouldSendAppendsSeparatelyIfThePrimaryRefusesThemTogether(int status) {
+    /** The primary has lower limits. */
+    @Test
+    void shouldSendAppendsSeparatelyIfThePrimaryRefusesThemTogether() {
         collect("a", "b");
 
-        answer(2, status, "");
+        answer(2, 413, "");
 
         assertThat(bodies()).endsWith("a alone", "b alone");
     }

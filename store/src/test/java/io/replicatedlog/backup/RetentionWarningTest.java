@@ -18,7 +18,7 @@ class RetentionWarningTest {
     void shouldShowTheAgeOfEntriesThatRetentionWouldTrim() {
         Content yesterday = content(2, NOW_MS - 49 * HOUR_MS, NOW_MS - 24 * HOUR_MS);
 
-        assertThat(RetentionWarning.of(yesterday, retention("", "3600000"), NOW_MS))
+        assertThat(RetentionWarning.of(yesterday, retention("1h"), NOW_MS))
                 .get()
                 .asString()
                 .contains("older than 1 h 0 min", "The oldest entry of this backup is 2 d 1 h old, the newest 1 d 0 h");
@@ -28,11 +28,10 @@ class RetentionWarningTest {
     void shouldNotWarnIfRetentionKeepsAllEntries() {
         Content recent = content(2, NOW_MS - HOUR_MS, NOW_MS);
 
-        assertThat(RetentionWarning.of(recent, retention("", "3600000"), NOW_MS))
-                .isEmpty();
+        assertThat(RetentionWarning.of(recent, retention("1h"), NOW_MS)).isEmpty();
         assertThat(RetentionWarning.of(recent, null, NOW_MS)).isEmpty();
-        assertThat(RetentionWarning.of(recent, retention("", " "), NOW_MS)).isEmpty();
-        assertThat(RetentionWarning.of(content(0, 0, 0), retention("", "3600000"), NOW_MS))
+        assertThat(RetentionWarning.of(recent, retention(" "), NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(content(0, 0, 0), retention("1h"), NOW_MS))
                 .isEmpty();
     }
 
@@ -40,22 +39,21 @@ class RetentionWarningTest {
     void shouldNameTheSettingThatApplies() {
         Content old = content(2, 0, 0);
 
-        assertThat(RetentionWarning.of(old, retention("2d", ""), NOW_MS).orElseThrow())
+        assertThat(RetentionWarning.of(old, retention("2d"), NOW_MS).orElseThrow())
                 .contains("older than 2 d 0 h (REPLICATEDLOG_RETENTION=2d)");
-        assertThat(RetentionWarning.of(old, retention("", "5000"), NOW_MS).orElseThrow())
-                .contains("older than 5 s (REPLICATEDLOG_RETENTION_MS=5000)");
+        assertThat(RetentionWarning.of(old, retention("5s"), NOW_MS).orElseThrow())
+                .contains("older than 5 s (REPLICATEDLOG_RETENTION=5s)");
     }
 
     @Test
     void shouldNotWarnAboutSettingsThatStopTheNode() {
         Content old = content(2, 0, 0);
 
-        assertThat(RetentionWarning.of(old, retention("6m", ""), NOW_MS)).isEmpty();
-        assertThat(RetentionWarning.of(old, retention("2d", "5000"), NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(old, retention("6m"), NOW_MS)).isEmpty();
     }
 
-    private static RetentionAge retention(String age, String ms) {
-        return RetentionAge.ofEnvironment(Map.of("REPLICATEDLOG_RETENTION", age, "REPLICATEDLOG_RETENTION_MS", ms))
+    private static RetentionAge retention(String age) {
+        return RetentionAge.ofEnvironment(Map.of("REPLICATEDLOG_RETENTION", age))
                 .orElse(null);
     }
 

@@ -380,7 +380,7 @@ class ConsoleIT {
         appendTo("pallet-1", "another kind");
         cluster.primary().client().post("/api/v1/append", LogClient.bulk("between", 1_000, 3));
         long second = appendTo("parcel-2", "gr\\u00fcne apple");
-        page.open(cluster.secondary(1).url() + "/#tail");
+        page.open(cluster.secondary(1).url() + "/#entries");
         page.awaitText("#entries li:first-child", "ne apple");
 
         page.click("#streams a[href$='parcel-*']");

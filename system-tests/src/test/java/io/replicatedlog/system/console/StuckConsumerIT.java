@@ -247,7 +247,7 @@ class StuckConsumerIT {
         awaitShown("\"owner\"");
 
         assertThat(command("set-aside", "billing", "" + second).output(1))
-                .contains("from before release 0.6.0", "Nothing was changed");
+                .contains("has not set", "Nothing was changed");
         commands.setAside(first);
         commands.setAside(second);
         awaitBilled(2);

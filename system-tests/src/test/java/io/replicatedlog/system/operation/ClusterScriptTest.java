@@ -227,7 +227,7 @@ class ClusterScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"REPLICATEDLOG_RETENTION=1h", "REPLICATEDLOG_RETENTION_MS=3600000"})
+    @ValueSource(strings = {"REPLICATEDLOG_RETENTION=1h", "REPLICATEDLOG_RETENTION=3600s"})
     void shouldRestoreFilesForTheOwnerOnlyAndWarnAboutRetention(String setting) throws Exception {
         Path backup = Release.values()[0].file("data/full.backup").toAbsolutePath();
         write("target/liberty/wlp/usr/servers/replicated-log/server.env", setting + "\n");

@@ -62,13 +62,10 @@ class ShippedStartIT {
                 "LOG_LEVEL",
                 "",
                 "ACCESS_LOG",
-                "true",
-                "REPLICATEDLOG_WARM_UP",
-                "on"));
+                "true"));
 
         assertStarts(1, true);
         assertThat(jcmd("VM.flags")).contains("-XX:FreqInlineSize=99").doesNotContain("-XX:+UseTransparentHugePages");
-        assertThat(node.log()).containsOnlyOnce("replicatedlog.warm-up has no effect");
         assertThat(node.log()).as("an empty variable means the default").doesNotContain("CWWKG");
         await().until(() -> hasContent("access.log"));
     }

@@ -1,11 +1,12 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.time;
 
 import java.util.random.RandomGenerator;
 
 /**
  * The delay after consecutive failures: a random time between 0 and a bound that doubles with each failure up to a cap.
  * This "full jitter" keeps callers that failed together from retrying together. See M. Brooker, "Exponential Backoff
- * and Jitter", AWS Architecture Blog, 2015.
+ * and Jitter", AWS Architecture Blog, 2015. The JDK has none, and those of libraries draw their own random numbers, which the
+ * simulation could not repeat.
  *
  * @param baseMs the bound after the first failure, in milliseconds; at least 1
  * @param capMs the largest bound, in milliseconds; at least {@code baseMs}

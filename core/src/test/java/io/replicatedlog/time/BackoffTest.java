@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
