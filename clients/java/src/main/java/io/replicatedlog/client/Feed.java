@@ -222,9 +222,10 @@ public class Feed {
     }
 
     /**
-     * Follows the feed from a bookmark, and passes one event after another to a handler.
+     * Follows the feed from a bookmark, and passes one event after another to a handler until the follower or the client is closed.
      *
-     * @param handler see {@link LogClient#follow(long, Level, Consumer)}
+     * @param handler may block. A handler that throws an exception receives no more events, and {@link Follower#ended}
+     *     completes with that exception
      */
     public Follower follow(Bookmark from, Consumer<? super FeedEvent> handler) {
         return reader.follow(new FeedEvents(selection, from, reader::passed), handler);

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  *
  * <p>Not thread-safe.
  */
-final class FeedEvents implements Subscribed<FeedEvent> {
+final class FeedEvents {
 
     private final Selection selection;
     private final Consumer<Position> passed;
@@ -39,28 +39,31 @@ final class FeedEvents implements Subscribed<FeedEvent> {
         this.next = Math.max(0, from.offset()); // from 0, a node reports the entries that a feed has lost
     }
 
-    @Override
-    public NodeRequest startConnection() {
+    /** Starts a connection, and returns the request that continues after the last converted event. */
+    NodeRequest startConnection() {
         mustReconnect = false;
         return NodeRequest.read(selection.path() + "from=" + next + "&level=" + Level.COMMITTED.parameter(), logId)
                 .after(last.toString());
     }
 
-    @Override
-    public void opened(String sent) {
+    /** @param sent the log whose events the node sends; empty if the node has not named it */
+    void opened(String sent) {
         if (logId.isEmpty()) {
             logId = sent;
         }
     }
 
-    @Override
-    public List<FeedEvent> receive(EventParser.Event event) {
+    /**
+     * @return the events to deliver
+     * @throws LogReplacedException if the subscription cannot continue in the node's log
+     */
+    List<FeedEvent> receive(EventParser.Event event) {
         return switch (event.name()) {
             case "entry" -> ifNew(ReplyJson.feedEntry(event.data(), logId));
             case "trimmed" -> ifNew(new FeedEvent.Trimmed(bookmark(event, "start")));
             case "position" -> ifNew(new FeedEvent.Progress(bookmark(event, "next")));
             case "cut" -> throw new LogReplacedException("The log was replaced; read it again from its start");
-            default -> List.of(); // an id alone, or an event of a later version
+            default -> List.of(); // "erased", or an event of a later version
         };
     }
 
@@ -94,13 +97,8 @@ final class FeedEvents implements Subscribed<FeedEvent> {
         return List.of(event);
     }
 
-    @Override
-    public boolean mustReconnect() {
+    /** Returns whether the client must replace the connection by another one to the same node. */
+    boolean mustReconnect() {
         return mustReconnect;
-    }
-
-    @Override
-    public int characters(FeedEvent event) {
-        return event instanceof FeedEvent.Entry entry ? entry.message().length() : 0;
     }
 }

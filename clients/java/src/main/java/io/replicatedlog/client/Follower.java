@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A running subscription whose events go to a handler. Created by
- * {@link LogClient#follow(long, Level, java.util.function.Consumer)}.
+ * {@link Feed#follow(Bookmark, java.util.function.Consumer)}.
  */
 public interface Follower extends AutoCloseable {
 

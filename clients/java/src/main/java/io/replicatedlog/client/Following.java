@@ -7,7 +7,6 @@ import io.replicatedlog.client.internal.events.Connection;
 import io.replicatedlog.client.internal.events.EventConnection;
 import io.replicatedlog.client.internal.events.EventParser;
 import io.replicatedlog.client.internal.events.PageConnection;
-import io.replicatedlog.client.internal.events.StartConnection;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.ProblemDocument;
 import io.replicatedlog.client.internal.http.Reply;
@@ -34,7 +33,7 @@ import java.util.logging.Logger;
  * may block. Meanwhile the subscription reads a limited number of further events. A step may run after the call that
  * has added it has returned, so {@link #cancel} and {@link #close} first set a flag that is read before each event.
  */
-final class Following<E> implements Flow.Subscription, EventConnection.Listener {
+final class Following implements Flow.Subscription, EventConnection.Listener {
 
     private static final Logger LOG = Logger.getLogger(Following.class.getName());
 
@@ -52,8 +51,8 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     private final Nodes nodes;
     private final long timeoutMs;
-    private final Subscribed<E> source;
-    private final Flow.Subscriber<? super E> subscriber;
+    private final FeedEvents source;
+    private final Flow.Subscriber<? super FeedEvent> subscriber;
     private final Executor callbacks;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Serial steps = new Serial(this::broke);
@@ -62,7 +61,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     private volatile boolean lacksErased;
 
     /** The events that the subscriber receives next. */
-    private final Deque<E> events = new ArrayDeque<>();
+    private final Deque<FeedEvent> events = new ArrayDeque<>();
 
     /** The size of the messages in {@link #events}, and of those that the subscriber receives at present. */
     private long characters;
@@ -119,9 +118,9 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
      */
     Following(
             Nodes nodes,
-            Subscribed<E> source,
+            FeedEvents source,
             long timeoutMs,
-            Flow.Subscriber<? super E> subscriber,
+            Flow.Subscriber<? super FeedEvent> subscriber,
             Executor callbacks) {
         this.nodes = nodes;
         this.timeoutMs = timeoutMs;
@@ -218,7 +217,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     }
 
     private void deliver() {
-        List<E> next = new ArrayList<>();
+        List<FeedEvent> next = new ArrayList<>();
         for (; demand > 0 && !events.isEmpty(); demand--) {
             next.add(events.remove());
         }
@@ -226,7 +225,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
         isDelivering = true;
         callbacks.execute(() -> {
             for (int i = 0; i < next.size() && !isStopped; i++) {
-                E event = next.get(i);
+                FeedEvent event = next.get(i);
                 signal(() -> subscriber.onNext(event));
             }
             steps.execute(() -> {
@@ -237,15 +236,13 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
         });
     }
 
-    private long charactersOf(List<E> some) {
-        return some.stream().mapToLong(source::characters).sum();
+    private static long charactersOf(List<FeedEvent> some) {
+        return some.stream().mapToLong(event -> event instanceof FeedEvent.Entry entry ? entry.message().length() : 0).sum();
     }
 
     private void connect() {
         Route.Next next = nodes.route().next(nodes.time().nowMs());
-        if (next.waitMs() == 0 && source.asksStart()) {
-            open(new StartConnection(nodes, next.node(), steps, this));
-        } else if (next.waitMs() == 0) {
+        if (next.waitMs() == 0) {
             open(
                     readsPages
                             ? new PageConnection(nodes, next.node(), steps, this)
@@ -307,7 +304,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
         int node = connection.node();
         try {
             lacksErased = lacksErased || "erased".equals(event.name());
-            List<E> next = source.receive(event);
+            List<FeedEvent> next = source.receive(event);
             if (!next.isEmpty()) {
                 nodes.route().succeeded(node); // only new events count: a stream without any is no success
                 hasNewEvents = true;

@@ -8,15 +8,15 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /** Passes the events of a subscription to a handler. Thread-safe. */
-final class HandlerSubscriber<E> implements Flow.Subscriber<E>, Follower {
+final class HandlerSubscriber implements Flow.Subscriber<FeedEvent>, Follower {
 
-    private final Consumer<? super E> handler;
+    private final Consumer<? super FeedEvent> handler;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** Completes when the subscription starts, possibly after {@link #close}. */
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
 
-    HandlerSubscriber(Consumer<? super E> handler) {
+    HandlerSubscriber(Consumer<? super FeedEvent> handler) {
         this.handler = Objects.requireNonNull(handler, "handler");
     }
 
@@ -27,7 +27,7 @@ final class HandlerSubscriber<E> implements Flow.Subscriber<E>, Follower {
     }
 
     @Override
-    public void onNext(E event) {
+    public void onNext(FeedEvent event) {
         try {
             handler.accept(event);
         } catch (Throwable e) { // other languages let a handler throw checked exceptions
@@ -58,11 +58,11 @@ final class HandlerSubscriber<E> implements Flow.Subscriber<E>, Follower {
 
     @Override
     public Optional<String> failure() {
-        return subscription.getNow(null) instanceof Following<?> following ? following.failure() : Optional.empty();
+        return subscription.getNow(null) instanceof Following following ? following.failure() : Optional.empty();
     }
 
     @Override
     public boolean erased() {
-        return subscription.getNow(null) instanceof Following<?> following && following.lacksErased();
+        return subscription.getNow(null) instanceof Following following && following.lacksErased();
     }
 }

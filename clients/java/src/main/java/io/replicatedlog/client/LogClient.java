@@ -16,13 +16,10 @@ import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Flow;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -51,7 +48,7 @@ import java.util.function.Function;
  */
 public class LogClient implements AutoCloseable {
 
-    static final String ENTRIES = "/api/v1/entries";
+    private static final String ENTRIES = "/api/v1/entries";
     private static final String CLUSTER = "/api/v1/cluster";
 
     private static final AppendOptions OPTIONS = new AppendOptions();
@@ -458,106 +455,6 @@ public class LogClient implements AutoCloseable {
     }
 
     /**
-     * Follows the log from an offset. Each subscriber receives every entry once, in order, until the subscriber cancels
-     * or the client is closed.
-     *
-     * <p>Each subscriber has its own connection. If the connection breaks, the client opens another one and continues
-     * after the last entry. To continue after a restart of the application, store the {@link Position} of the last
-     * entry.
-     *
-     * <pre>{@code
-     * log.follow(0, Level.COMMITTED).subscribe(new Flow.Subscriber<>() {
-     *     public void onSubscribe(Flow.Subscription subscription) { subscription.request(Long.MAX_VALUE); }
-     *     public void onNext(LogEvent event) { if (event instanceof LogEvent.Entry entry) { apply(entry.message()); } }
-     *     public void onError(Throwable failure) { logger.warning("Refused: " + failure); }
-     *     public void onComplete() {} // the client was closed
-     * });
-     * }</pre>
-     *
-     * @param from the offset of the first entry
-     * @param level {@link Level#LOCAL} or {@link Level#COMMITTED}
-     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
-     */
-    @Deprecated(since = "0.6.0")
-    public Flow.Publisher<LogEvent> follow(long from, Level level) {
-        return reader.publisher(() -> new LogEvents(ENTRIES, new DeliveredEntries(from), level));
-    }
-
-    /**
-     * Follows the log after a stored position. The subscriber fails with a {@link LogReplacedException} if the log no
-     * longer has the entry at that position:
-     *
-     * <pre>{@code
-     * log.follow(Position.parse(stored), Level.COMMITTED).subscribe(subscriber);
-     * }</pre>
-     *
-     * @param after the position of the last entry that the application has read
-     * @param level {@link Level#LOCAL} or {@link Level#COMMITTED}
-     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
-     */
-    @Deprecated(since = "0.6.0")
-    public Flow.Publisher<LogEvent> follow(Position after, Level level) {
-        Objects.requireNonNull(after, "after");
-        return reader.publisher(() -> new LogEvents(ENTRIES, new DeliveredEntries(after), level));
-    }
-
-    /**
-     * Follows the log from an offset, and passes one event after another to a handler until the follower or this client
-     * is closed:
-     *
-     * <pre>{@code
-     * Follower follower = log.follow(0, Level.COMMITTED, event -> {
-     *     if (event instanceof LogEvent.Entry entry) {
-     *         apply(entry.message());
-     *     }
-     * });
-     * }</pre>
-     *
-     * @param handler may block. A handler that throws an exception receives no more events, and {@link Follower#ended}
-     *     completes with that exception
-     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
-     */
-    @Deprecated(since = "0.6.0")
-    public Follower follow(long from, Level level, Consumer<? super LogEvent> handler) {
-        return reader.follow(new LogEvents(ENTRIES, new DeliveredEntries(from), level), handler);
-    }
-
-    /**
-     * Follows the log after a stored position, like {@link #follow(Position, Level)}, and passes the events to a
-     * handler, like {@link #follow(long, Level, Consumer)}.
-     *
-     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
-     */
-    @Deprecated(since = "0.6.0")
-    public Follower follow(Position after, Level level, Consumer<? super LogEvent> handler) {
-        return reader.follow(new LogEvents(ENTRIES, new DeliveredEntries(after), level), handler);
-    }
-
-    /**
-     * Reads a page of the log. A page can have fewer entries than the limit; {@link Page#next} is the offset at which
-     * the next page starts:
-     *
-     * <pre>{@code
-     * for (Page page = read(0); !page.entries().isEmpty(); page = read(page.next())) { … }
-     *
-     * Page read(long from) {
-     *     return log.read(from, 1_000, Level.COMMITTED).toCompletableFuture().join();
-     * }
-     * }</pre>
-     *
-     * @param from the offset of the first entry
-     * @param limit the maximum number of entries, at least 1
-     * @return completes exceptionally with a {@link RefusedException} if the log starts after {@code from};
-     *     {@link RefusedException#start} is then the first offset of the log
-     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
-     */
-    @Deprecated(since = "0.6.0")
-    public CompletionStage<Page> read(long from, int limit, Level level) {
-        return reader.get(
-                ENTRIES + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
-    }
-
-    /**
      * Returns the end of the log, which is the offset of the next entry. Every token may ask for
      * {@link Level#COMMITTED}. The other levels need the role {@code log-reader}; a reader of some streams has {@link Feed#readEnd}:
      *
@@ -571,7 +468,7 @@ public class LogClient implements AutoCloseable {
         }
         return reader.get(
                 ENTRIES + "?from=end&limit=1&level=" + level.parameter(),
-                reply -> ReplyJson.page(reply).end());
+                reply -> ClientJson.number(reply.body(), "end"));
     }
 
     /**

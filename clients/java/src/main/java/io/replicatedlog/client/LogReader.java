@@ -130,18 +130,18 @@ final class LogReader {
     }
 
     /** @param events creates the starting point of each subscriber */
-    <E> Flow.Publisher<E> publisher(Supplier<Subscribed<E>> events) {
+    Flow.Publisher<FeedEvent> publisher(Supplier<FeedEvents> events) {
         return subscriber -> subscribe(events.get(), Objects.requireNonNull(subscriber, "subscriber"));
     }
 
-    <E> Follower follow(Subscribed<E> events, Consumer<? super E> handler) {
-        HandlerSubscriber<E> subscriber = new HandlerSubscriber<>(handler);
+    Follower follow(FeedEvents events, Consumer<? super FeedEvent> handler) {
+        HandlerSubscriber subscriber = new HandlerSubscriber(handler);
         subscribe(events, subscriber).thenRun(subscriber::onComplete);
         return subscriber;
     }
 
-    private <E> CompletableFuture<Void> subscribe(Subscribed<E> events, Flow.Subscriber<? super E> subscriber) {
-        Following<E> following = new Following<>(
+    private CompletableFuture<Void> subscribe(FeedEvents events, Flow.Subscriber<? super FeedEvent> subscriber) {
+        Following following = new Following(
                 nodes, events, timeoutMs, subscriber, completions.get().callbacks()::enqueue);
         CompletableFuture<Void> ended = following.start();
         cancelOnClose(ended, following::close);

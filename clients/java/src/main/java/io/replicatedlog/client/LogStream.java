@@ -2,11 +2,8 @@ package io.replicatedlog.client;
 
 import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -142,94 +139,5 @@ public class LogStream {
      */
     public CompletionStage<FeedPage> readLast() {
         return new Feed(reader, Selection.of(name)).readLast();
-    }
-
-    /**
-     * Reads a page of this stream, with every entry that was committed when the read started. Needs a primary, like an
-     * append.
-     *
-     * @return see {@link #read(long, int, Level)}
-     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
-     */
-    @Deprecated(since = "0.6.0")
-    public CompletionStage<Page> read(long from, int limit) {
-        return read(from, limit, Level.LINEARIZABLE);
-    }
-
-    /**
-     * Reads a page of this stream. A page can have fewer entries than the limit; a page without entries is the end of
-     * the stream. {@link Page#next} is the offset at which the next page starts, and the
-     * {@linkplain AppendOptions#expectedEnd(long) expected end} for an append that depends on what was read.
-     *
-     * @param from the lowest offset; the stream need not have an entry there
-     * @param limit the maximum number of entries, at least 1
-     * @param level {@link Level#LINEARIZABLE}; or {@link Level#COMMITTED}, which any node can answer alone, possibly
-     *     without the newest entries
-     * @return completes exceptionally with a {@link RefusedException} if entries from {@code from} on were trimmed;
-     *     {@link RefusedException#start} is then the first offset of the log
-     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
-     */
-    @Deprecated(since = "0.6.0")
-    public CompletionStage<Page> read(long from, int limit, Level level) {
-        return reader.get(
-                path() + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
-    }
-
-    /**
-     * Reads the newest entry of this stream. Needs a primary, like an append.
-     *
-     * @return empty if the stream has no entries, or its newest entry is erased
-     * @deprecated use {@link #readLast}
-     */
-    @Deprecated(since = "0.6.0")
-    public CompletionStage<Optional<LogEvent.Entry>> last() {
-        return reader.get(
-                path() + "?from=last&level=" + Level.LINEARIZABLE.parameter(),
-                reply -> ReplyJson.page(reply).entries().stream().findFirst());
-    }
-
-    /**
-     * Follows this stream after a position, and passes one event after another to a handler. The handler receives each
-     * entry of the stream once, in order, until the follower or the client is closed:
-     *
-     * <pre>{@code
-     * Follower follower = order.follow(Position.START, event -> {
-     *     if (event instanceof LogEvent.Entry entry) {
-     *         save(entry.message(), entry.position().toString()); // in one transaction
-     *     }
-     * });
-     * }</pre>
-     *
-     * <p>{@link LogEvent.Trimmed} says that the stream may have had entries that the handler has not received. There is
-     * no {@link LogEvent.Cut}: if the log was replaced, {@link Follower#ended} completes with a
-     * {@link LogReplacedException}.
-     *
-     * @param after the position of the last entry of this stream that the application has read, or
-     *     {@link Position#START}
-     * @param handler see {@link LogClient#follow(long, Level, Consumer)}
-     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
-     */
-    @Deprecated(since = "0.6.0")
-    public Follower follow(Position after, Consumer<? super LogEvent> handler) {
-        return reader.follow(events(Objects.requireNonNull(after, "after")), handler);
-    }
-
-    /**
-     * Follows this stream after a position. Each subscriber receives the events of {@link #follow(Position, Consumer)}.
-     *
-     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
-     */
-    @Deprecated(since = "0.6.0")
-    public Flow.Publisher<LogEvent> follow(Position after) {
-        Objects.requireNonNull(after, "after");
-        return reader.publisher(() -> events(after));
-    }
-
-    private LogEvents events(Position after) {
-        return new LogEvents(path(), new DeliveredStreamEntries(after), Level.COMMITTED);
-    }
-
-    private String path() {
-        return "/api/v1/streams/" + name;
     }
 }

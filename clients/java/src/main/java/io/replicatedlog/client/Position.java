@@ -4,17 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The position of a reader: offset and epoch of the last entry that the application has read. An application stores the
- * position as text, and continues after this entry when the application restarts:
- *
- * <pre>{@code
- * Position position = stored == null ? Position.START : Position.parse(stored);
- * log.follow(position, Level.COMMITTED, event -> {
- *     if (event instanceof LogEvent.Entry entry) {
- *         save(entry.message(), entry.position().toString()); // in one transaction
- *     }
- * });
- * }</pre>
+ * The offset and epoch of the {@linkplain Bookmark#lastEntry last entry} that a reader has passed.
  *
  * @param offset the offset of the last entry read; -1 before the first entry
  * @param epoch the epoch of that entry; shows whether the log still has the entry or another one at the same offset

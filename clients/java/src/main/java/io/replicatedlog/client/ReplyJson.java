@@ -29,20 +29,6 @@ final class ReplyJson {
         return new Appended(number(answer, "offset"), answer.getInt("w"), answer.getInt("acks"));
     }
 
-    /** Parses a part of the log or of a stream. The page of a stream has only the committed end. */
-    static Page page(Reply reply) {
-        JsonObject page = object(reply.body());
-        return details(page)
-                .attachTo(new Page(
-                        page.getJsonArray("entries").getValuesAs(JsonObject.class).stream()
-                                .map(ReplyJson::entry)
-                                .toList(),
-                        number(page, "next"),
-                        number(page, "start"),
-                        number(page, page.containsKey("end") ? "end" : "committed"),
-                        number(page, "committed")));
-    }
-
     /**
      * Builds no JSON object for an entry, because that would take most of the time of a long read.
      *
@@ -63,7 +49,7 @@ final class ReplyJson {
         }
         JsonObject page = others.build();
         long start = number(page, "start");
-        return details(page)
+        return ReadDetails.ofPage(page.getBoolean("erased", false))
                 .attachTo(new FeedPage(
                         Objects.requireNonNull(entries, "entries"),
                         new Bookmark(logId, number(page, "next")).withLastEntry(Position.ofNode(reply.lastEntry())),
@@ -144,24 +130,6 @@ final class ReplyJson {
                 .map(stream ->
                         new StreamInfo(stream.getString("name"), number(stream, "first"), number(stream, "last")))
                 .toList();
-    }
-
-    static LogEvent.Entry entry(String json) {
-        return entry(object(json));
-    }
-
-    private static LogEvent.Entry entry(JsonObject entry) {
-        LogEvent.Entry parsed = new LogEvent.Entry(
-                number(entry, "offset"),
-                number(entry, "epoch"),
-                number(entry, "timestamp"),
-                entry.getString("message"));
-        return details(entry).attachTo(parsed);
-    }
-
-    private static ReadDetails details(JsonObject read) {
-        return new ReadDetails(
-                read.getString("by", ""), read.getBoolean("erased", false), read.getBoolean("erasure", false));
     }
 
     static Erased erased(Reply reply) {

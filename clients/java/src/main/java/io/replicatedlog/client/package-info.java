@@ -14,8 +14,7 @@
  * without an outcome on. A condition on the whole log ends its request, so conditions on streams are faster. If a node or a
  * proxy does not know such requests, each append takes its own, and the client tries again every 2 s.
  *
- * <p><b>Behind a proxy that buffers events,</b> a follower logs a warning, and continues with reads that wait for entries. It
- * then notices a cut, or a position beyond a replaced log, only once the log has an entry at that offset again.
+ * <p><b>Behind a proxy that buffers events,</b> a follower logs a warning, and continues with reads that wait for entries.
  *
  * <p><b>Where a class belongs.</b> Classes that are not for applications are below {@code internal}, which the module does not
  * export. Appends, retries and subscriptions stay in this package, without being public: they create its exceptions and read its

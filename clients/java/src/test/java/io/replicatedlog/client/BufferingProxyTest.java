@@ -3,9 +3,8 @@ package io.replicatedlog.client;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.client.LogEvent.Cut;
-import io.replicatedlog.client.LogEvent.Entry;
-import io.replicatedlog.client.LogEvent.Trimmed;
+import io.replicatedlog.client.FeedEvent.Entry;
+import io.replicatedlog.client.FeedEvent.Trimmed;
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.internal.events.PageConnection;
 import io.replicatedlog.client.internal.http.Reply;
@@ -52,12 +51,12 @@ class BufferingProxyTest {
     }
 
     private static Entry entry(long offset, long epoch) {
-        return new Entry(offset, epoch, 9, "m");
+        return new Entry(LOG, offset, epoch, 9, "", "m");
     }
 
     @Test
     void shouldFollowWithWaitingReadsAndSaySo() {
-        client.follow(5, Level.COMMITTED, events::add);
+        client.feed().follow(new Bookmark(LOG, 5), events::add);
 
         page(read("/entries?from=5&level=committed&waitMs=0"), LOG, 1, 7, 7, 5, 6);
         Sent idle = read("from=7&level=committed&waitMs=5000");
@@ -68,13 +67,13 @@ class BufferingProxyTest {
         page(read("from=9&"), LOG, 2, 10, 10, 9);
 
         assertThat(elsewhere.node()).isNotEqualTo(idle.node());
-        assertThat(events).containsExactly(entry(5, 1), entry(6, 1), new Trimmed(9), entry(9, 2));
+        assertThat(events).containsExactly(entry(5, 1), entry(6, 1), new Trimmed(new Bookmark(LOG, 9)), entry(9, 2));
         assertThat(log.all()).singleElement().asString().contains("waiting reads", "buffering");
     }
 
     @Test
     void shouldKeepUsingStreamsIfTheNodeItselfIsSilent() {
-        client.follow(5, Level.COMMITTED, events::add);
+        client.feed().follow(new Bookmark(LOG, 5), events::add);
         Sent silent = read("from=5&");
 
         Sent next = nodes.awaitNext();
@@ -82,17 +81,6 @@ class BufferingProxyTest {
         assertThat(next.node()).isNotEqualTo(silent.node());
         assertThat(next.events()).isNotNull();
         assertThat(log.all()).noneMatch(line -> line.contains("waiting reads"));
-    }
-
-    @Test
-    void shouldNoticeEntriesThatWereReplacedBetweenTwoReads() {
-        client.follow(5, Level.LOCAL, events::add);
-
-        page(read("from=5&"), LOG, 1, 6, 5, 5);
-        page(read("from=6&"), LOG, 2, 7, 5, 6);
-        page(read("from=5&"), LOG, 2, 7, 5, 5, 6);
-
-        assertThat(events).containsExactly(entry(5, 1), new Cut(5), entry(5, 2), entry(6, 2));
     }
 
     @Test
@@ -104,7 +92,7 @@ class BufferingProxyTest {
 
         assertThat(events)
                 .containsExactly(
-                        new FeedEvent.Entry(LOG, 7, 1, 9, "", "m"), new FeedEvent.Progress(new Bookmark(LOG, 30)));
+                        entry(7, 1), new FeedEvent.Progress(new Bookmark(LOG, 30)));
         assertThat(follower.ended()
                         .toCompletableFuture()
                         .handle((none, failure) -> failure)
@@ -115,7 +103,7 @@ class BufferingProxyTest {
     /** A node does not wait for an offset beyond the end of its log. */
     @Test
     void shouldPauseBetweenReadsThatFindNothingAtOnce() {
-        client.follow(5, Level.COMMITTED, events::add);
+        client.feed().follow(new Bookmark(LOG, 5), events::add);
         page(read("waitMs=0"), LOG, 1, 5, 2);
         page(read("waitMs=5000"), LOG, 1, 5, 2);
 

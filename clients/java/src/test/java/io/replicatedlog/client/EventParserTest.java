@@ -33,6 +33,8 @@ class EventParserTest {
 
             event: no data
 
+            id: 6
+
             data: {"end":3}
 
             """;
@@ -64,13 +66,6 @@ class EventParserTest {
         String proxied = "\uFEFF" + STREAM.substring(STREAM.indexOf("event:")).replace("\n", "\r\n");
 
         assertThat(read(proxied, 3)).hasSize(3).first().isEqualTo(new Event("entry", "{\"message\":\"größer: 2\"}"));
-    }
-
-    /** A node that sends a stream reports in this way how far it has read the log. */
-    @Test
-    void shouldReportAnIdWithoutData() {
-        assertThat(read("retry: 1000\nid: 41\n\nid: 42\ndata: a\n\n: alive\n\n", 5))
-                .containsExactly(new Event(EventParser.ID, "41"), new Event("", "a"));
     }
 
     /** The time must grow with the length of the line, not with the number of its parts. */

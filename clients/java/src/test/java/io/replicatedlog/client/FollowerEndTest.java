@@ -25,8 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FollowerEndTest {
 
     private enum Reader {
-        LOG_HANDLER,
-        STREAM_HANDLER,
+        HANDLER,
         SUBSCRIBER
     }
 
@@ -103,7 +102,7 @@ class FollowerEndTest {
 
     @Test
     void shouldKeepAnInterruptFromTheNextEvent() {
-        follow(Reader.LOG_HANDLER, () -> Thread.currentThread().interrupt());
+        follow(Reader.HANDLER, () -> Thread.currentThread().interrupt());
 
         assertThat(received).containsExactly(0L, 1L, 2L);
     }
@@ -125,9 +124,8 @@ class FollowerEndTest {
             end.run();
         };
         switch (reader) {
-            case LOG_HANDLER -> watch(client.follow(0, Level.COMMITTED, this::handle));
-            case STREAM_HANDLER -> watch(client.stream("order").follow(Position.START, this::handle));
-            case SUBSCRIBER -> client.follow(0, Level.COMMITTED).subscribe(new Subscriber());
+            case HANDLER -> watch(client.feed().follow(new Bookmark("log-1", 0), this::handle));
+            case SUBSCRIBER -> client.feed().follow(new Bookmark("log-1", 0)).subscribe(new Subscriber());
         }
         connection = nodes.next();
         connection.events().onSubscribe(new Flow.Subscription() {
@@ -156,8 +154,8 @@ class FollowerEndTest {
                         .toList());
     }
 
-    private void handle(LogEvent event) {
-        received.add(((LogEvent.Entry) event).offset());
+    private void handle(FeedEvent event) {
+        received.add(((FeedEvent.Entry) event).offset());
         if (Thread.currentThread().isInterrupted()) {
             received.add("interrupted");
         }
@@ -168,7 +166,7 @@ class FollowerEndTest {
         }
     }
 
-    private final class Subscriber implements Flow.Subscriber<LogEvent> {
+    private final class Subscriber implements Flow.Subscriber<FeedEvent> {
 
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
@@ -177,7 +175,7 @@ class FollowerEndTest {
         }
 
         @Override
-        public void onNext(LogEvent event) {
+        public void onNext(FeedEvent event) {
             handle(event);
         }
 

@@ -4,9 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchException;
 
-import io.replicatedlog.client.LogEvent.Cut;
-import io.replicatedlog.client.LogEvent.Entry;
-import io.replicatedlog.client.LogEvent.Trimmed;
+import io.replicatedlog.client.FeedEvent.Entry;
+import io.replicatedlog.client.FeedEvent.Trimmed;
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.internal.http.BearerToken;
 import java.io.IOException;
@@ -24,18 +23,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FollowingTest {
 
     private static final long TIMEOUT_MS = 120_000;
+    private static final String LOG = "log-1";
 
     private final ScriptedNodes nodes = new ScriptedNodes(3, true);
     private final Reader reader = new Reader();
-    private final Following<LogEvent> following = new Following<>(
+    private final Following following = new Following(
             nodes.nodes(),
-            new LogEvents("/api/v1/entries", new DeliveredEntries(5), Level.LOCAL),
+            new FeedEvents(Selection.WHOLE_LOG, new Bookmark(LOG, 5), passed -> {}),
             TIMEOUT_MS,
             reader,
             Runnable::run);
 
     /** Records the signals to a subscriber, in order. */
-    private static final class Reader implements Flow.Subscriber<LogEvent> {
+    private static final class Reader implements Flow.Subscriber<FeedEvent> {
         private final List<Object> signals = new ArrayList<>();
         private Flow.Subscription subscription;
 
@@ -45,7 +45,7 @@ class FollowingTest {
         }
 
         @Override
-        public void onNext(LogEvent event) {
+        public void onNext(FeedEvent event) {
             signals.add(event);
         }
 
@@ -105,7 +105,7 @@ class FollowingTest {
     }
 
     private static Entry entry(long offset, long epoch) {
-        return new Entry(offset, epoch, 9, "m");
+        return new Entry(LOG, offset, epoch, 9, "", "m");
     }
 
     private void start() {
@@ -148,7 +148,7 @@ class FollowingTest {
         reader.subscription.request(2);
 
         Sent sent = nodes.next();
-        assertThat(sent.request().path()).isEqualTo("/api/v1/entries?from=5&level=local");
+        assertThat(sent.request().path()).isEqualTo("/api/v1/entries?from=5&level=committed");
         Stream stream = new Stream(sent).entry(5, 1).entry(6, 1).entry(7, 1);
         assertThat(reader.signals).containsExactly(entry(5, 1), entry(6, 1));
         assertThat(stream.events).as("events without a request").hasSize(1);
@@ -166,43 +166,17 @@ class FollowingTest {
         Stream second = new Stream(nodes.awaitNext());
 
         assertThat(second.sent.node()).isNotEqualTo(first.sent.node());
-        assertThat(second.sent.request().path()).contains("from=6&");
+        assertThat(second.sent.request().path()).contains("from=7&");
         second.entry(6, 1).entry(7, 1);
         first.entry(8, 1);
         assertThat(reader.signals).containsExactly(entry(5, 1), entry(6, 1), entry(7, 1));
     }
 
     @Test
-    void shouldDeliverACutIfTheNextNodeHasOtherEntries() {
-        Stream first = follow(Long.MAX_VALUE).entry(5, 1).entry(6, 1).entry(7, 1);
-        first.sent.events().onComplete();
-        new Stream(nodes.awaitNext()).entry(7, 2);
-
-        Stream earlier = new Stream(nodes.next());
-
-        assertThat(earlier.sent.request().path()).contains("from=6&");
-        earlier.entry(6, 2);
-        new Stream(nodes.next()).entry(5, 1).entry(6, 2).entry(7, 2);
-        assertThat(reader.signals.subList(3, 6)).containsExactly(new Cut(6), entry(6, 2), entry(7, 2));
-    }
-
-    @Test
-    void shouldDeliverACutOnlyOnRequest() {
-        Stream stream = follow(2).entry(5, 1).entry(6, 1);
-        stream.send("cut", 4, "{\"end\":5}");
-        assertThat(reader.signals).hasSize(2);
-
-        reader.subscription.request(1);
-        stream.flush();
-
-        assertThat(reader.signals).endsWith(new Cut(5));
-    }
-
-    @Test
     void shouldDeliverTheStartOfATrimmedLog() {
         follow(Long.MAX_VALUE).send("trimmed", 8, "{\"start\":9}").entry(9, 1);
 
-        assertThat(reader.signals).containsExactly(new Trimmed(9), entry(9, 1));
+        assertThat(reader.signals).containsExactly(new Trimmed(new Bookmark(LOG, 9)), entry(9, 1));
     }
 
     @Test
@@ -255,22 +229,7 @@ class FollowingTest {
         stream.send("\"}\n\n");
 
         assertThat(nodes.isQuiet()).isTrue();
-        assertThat(reader.signals).containsExactly(new Entry(5, 1, 9, "m".repeat(1_000)));
-    }
-
-    @Test
-    void shouldFailIfTheLogWasReplaced() {
-        new Following<>(
-                        nodes.nodes(),
-                        new LogEvents("/api/v1/entries", new DeliveredEntries(new Position(4, 1)), Level.COMMITTED),
-                        TIMEOUT_MS,
-                        reader,
-                        Runnable::run)
-                .start();
-        reader.subscription.request(Long.MAX_VALUE);
-        new Stream(nodes.next()).entry(4, 2).entry(5, 2);
-
-        assertThat(reader.signals).singleElement().isInstanceOf(LogReplacedException.class);
+        assertThat(reader.signals).containsExactly(new Entry(LOG, 5, 1, 9, "", "m".repeat(1_000)));
     }
 
     /** 401: the application can still renew its token; 429: the node has too many readers. */

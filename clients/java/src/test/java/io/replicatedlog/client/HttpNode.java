@@ -103,6 +103,7 @@ final class HttpNode implements AutoCloseable {
 
     static void sendEntries(HttpExchange exchange, long from, long end) throws IOException {
         exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+        exchange.getResponseHeaders().set("Log-Id", "log-1");
         exchange.sendResponseHeaders(200, 0);
         OutputStream lines = exchange.getResponseBody();
         for (long offset = from; offset < end; offset++) {

@@ -150,7 +150,7 @@ class LogClientAppendTest {
                     .get(20, TimeUnit.SECONDS);
 
             CountDownLatch handled = new CountDownLatch(1);
-            client.follow(0, Level.COMMITTED, event -> {
+            client.feed().follow(Bookmark.START, event -> {
                 wait.accept(client);
                 handled.countDown();
             });

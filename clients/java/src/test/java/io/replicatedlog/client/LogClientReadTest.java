@@ -3,7 +3,7 @@ package io.replicatedlog.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.replicatedlog.client.LogEvent.Entry;
+import io.replicatedlog.client.FeedEvent.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +47,18 @@ class LogClientReadTest {
                     "{\"entries\":[{\"offset\":7,\"epoch\":3,\"timestamp\":5,\"message\":\"é\"}],\"next\":8,\"start\":1,\"end\":9,\"committed\":9}");
         });
 
-        assertThat(client.read(7, 10, Level.LINEARIZABLE).toCompletableFuture().join())
-                .isEqualTo(new Page(List.of(new Entry(7, 3, 5, "é")), 8, 1, 9, 9));
+        assertThat(client.feed().read(new Bookmark("", 7), 10, Level.LINEARIZABLE).toCompletableFuture().join())
+                .isEqualTo(new FeedPage(List.of(new Entry("", 7, 3, 5, "", "é")), new Bookmark("", 8), false, 1, 9));
+    }
+
+    @Test
+    void shouldReadTheEndOfUncommittedEntries() {
+        node.answer("/api/v1/entries", exchange -> {
+            assertThat(exchange.getRequestURI().getQuery()).isEqualTo("from=end&limit=1&level=local");
+            HttpNode.send(exchange, 200, "{\"entries\":[],\"next\":9,\"start\":1,\"end\":9,\"committed\":7}");
+        });
+
+        assertThat(client.end(Level.LOCAL).toCompletableFuture().join()).isEqualTo(9);
     }
 
     @Test
@@ -60,7 +70,7 @@ class LogClientReadTest {
                         410,
                         "{\"type\":\"urn:replicated-log:problem:trimmed\",\"detail\":\"gone\",\"start\":40}"));
 
-        assertThat(client.read(0, 10, Level.LOCAL)
+        assertThat(client.feed().read(new Bookmark("", 0), 10, Level.COMMITTED)
                         .handle((page, failure) -> failure)
                         .toCompletableFuture()
                         .join())
@@ -78,13 +88,13 @@ class LogClientReadTest {
         });
         Offsets offsets = new Offsets(20);
 
-        client.follow(4, Level.COMMITTED).subscribe(offsets);
+        client.feed().follow(new Bookmark("", 4)).subscribe(offsets);
 
         assertThat(offsets.all.join()).isEqualTo(LongStream.range(4, 24).boxed().toList());
     }
 
     /** Requests one entry after another, until it has received a given number of them. */
-    private static final class Offsets implements Flow.Subscriber<LogEvent> {
+    private static final class Offsets implements Flow.Subscriber<FeedEvent> {
         private final CompletableFuture<List<Long>> all = new CompletableFuture<>();
         private final List<Long> received = new ArrayList<>();
         private final int count;
@@ -101,7 +111,7 @@ class LogClientReadTest {
         }
 
         @Override
-        public void onNext(LogEvent event) {
+        public void onNext(FeedEvent event) {
             received.add(((Entry) event).offset());
             if (received.size() == count) {
                 all.complete(received);
@@ -126,9 +136,9 @@ class LogClientReadTest {
             exchange.getResponseBody().flush();
             node.awaitClose();
         });
-        List<LogEvent> handled = new CopyOnWriteArrayList<>();
+        List<FeedEvent> handled = new CopyOnWriteArrayList<>();
         CountDownLatch three = new CountDownLatch(3);
-        Follower follower = client.follow(0, Level.COMMITTED, event -> {
+        Follower follower = client.feed().follow(Bookmark.START, event -> {
             handled.add(event);
             three.countDown();
         });
@@ -139,15 +149,15 @@ class LogClientReadTest {
 
         follower.ended().toCompletableFuture().join();
         assertThat(handled)
-                .extracting(event -> ((Entry) event).position().toString())
-                .containsExactly("0@1", "1@1", "2@1");
+                .extracting(event -> event.bookmark().text())
+                .containsExactly("1/log-1;0@1", "2/log-1;1@1", "3/log-1;2@1");
     }
 
     @Test
     void shouldEndAFollowerWhoseHandlerThrows() {
         node.answer("/api/v1/entries", exchange -> HttpNode.sendEntries(exchange, 0, 3));
-        List<LogEvent> handled = new CopyOnWriteArrayList<>();
-        Follower follower = client.follow(0, Level.COMMITTED, event -> {
+        List<FeedEvent> handled = new CopyOnWriteArrayList<>();
+        Follower follower = client.feed().follow(Bookmark.START, event -> {
             handled.add(event);
             throw new IllegalStateException("the database is down");
         });

@@ -8,7 +8,7 @@ import org.testng.annotations.AfterClass;
 import org.testng.annotations.BeforeClass;
 
 /** The publishers of the client pass the compatibility tests of Reactive Streams, which need TestNG. */
-public class ReactiveStreamsTest extends FlowPublisherVerification<LogEvent> {
+public class ReactiveStreamsTest extends FlowPublisherVerification<FeedEvent> {
 
     private static final long TIMEOUT_MS = 2_000;
 
@@ -40,13 +40,13 @@ public class ReactiveStreamsTest extends FlowPublisherVerification<LogEvent> {
     }
 
     @Override
-    public Flow.Publisher<LogEvent> createFlowPublisher(long elements) {
-        return log.follow(0, Level.COMMITTED);
+    public Flow.Publisher<FeedEvent> createFlowPublisher(long elements) {
+        return log.feed().follow(Bookmark.START);
     }
 
     /** Returns no publisher: the client connects only when the subscriber requests events. */
     @Override
-    public Flow.Publisher<LogEvent> createFailedFlowPublisher() {
+    public Flow.Publisher<FeedEvent> createFailedFlowPublisher() {
         return null;
     }
 

@@ -7,16 +7,16 @@ import org.junit.jupiter.api.Test;
 
 class ReadDetailsTest {
 
-    private static LogEvent.Entry read(String more) {
-        return ReplyJson.entry("{\"offset\":1,\"epoch\":2,\"timestamp\":3,\"message\":\"m\"" + more + "}");
+    private static FeedEvent.Entry read(String more) {
+        return ReplyJson.feedEntry("{\"offset\":1,\"epoch\":2,\"timestamp\":3,\"message\":\"m\"" + more + "}", "");
     }
 
     @Test
     void shouldKeepTheWritersOfEqualEntriesApart() {
-        LogEvent.Entry ofOrders = read(",\"by\":\"orders\"");
-        LogEvent.Entry ofMail = read(",\"by\":\"mail\"");
+        FeedEvent.Entry ofOrders = read(",\"by\":\"orders\"");
+        FeedEvent.Entry ofMail = read(",\"by\":\"mail\"");
 
-        assertThat(ofOrders).isEqualTo(ofMail).isEqualTo(new LogEvent.Entry(1, 2, 3, "m"));
+        assertThat(ofOrders).isEqualTo(ofMail).isEqualTo(new FeedEvent.Entry("", 1, 2, 3, "", "m"));
         assertThat(ofOrders.by()).isEqualTo("orders");
         assertThat(ofMail.by()).isEqualTo("mail");
         assertThat(read("").by()).isEmpty();

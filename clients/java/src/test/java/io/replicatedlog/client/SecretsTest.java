@@ -188,7 +188,7 @@ class SecretsTest {
     private void use(String url, Supplier<String> token, String reason) {
         LogClientBuilder builder = builder(url).token(token).closeTimeout(Duration.ZERO);
         try (LogClient client = builder.timeout(Duration.ZERO).build()) {
-            Follower follower = client.follow(0, Level.COMMITTED, event -> {});
+            Follower follower = client.feed().follow(Bookmark.START, event -> {});
             assertThat(collect(follower.ended())).contains(reason);
             outputs.add(builder + " " + client + " " + client.stream("order") + " " + follower);
         }

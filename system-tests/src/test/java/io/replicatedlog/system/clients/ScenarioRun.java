@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.Level;
@@ -139,7 +140,7 @@ final class ScenarioRun {
     }
 
     private static String messageOf(LogClient log, JsonObject entry) {
-        return join(log.read(entry.getInt("offset"), 1, Level.LINEARIZABLE))
+        return join(log.feed().read(new Bookmark("", entry.getInt("offset")), 1, Level.LINEARIZABLE))
                 .entries()
                 .get(0)
                 .message();

@@ -3,10 +3,10 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.Appended;
 import io.replicatedlog.client.AtomicAppend;
-import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -47,7 +47,7 @@ class ClientIT {
                 LogClient appending = client(cluster);
                 LogClient following = client(cluster);
                 NumberWriter writer = NumberWriter.start(number -> append(appending, number, refusals))) {
-            following.follow(0, Level.COMMITTED).subscribe(reader);
+            following.feed().follow(Bookmark.START).subscribe(reader);
             awaitProgress(writer);
             for (int round = 0; round < ROUNDS; round++) {
                 cluster.restart();

@@ -204,7 +204,7 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
         awaitMetric("owner\\{consumer=\"watched\".*owner=\"\\S+\".* 1.0", true);
         consumer.close();
         long unread = append("seen-2", "unread");
-        long unreadMs = join(log.stream("seen-2").last()).orElseThrow().timestamp();
+        long unreadMs = join(log.stream("seen-2").readLast()).entries().get(0).timestamp();
 
         awaitMetric("unread_age_seconds\\{consumer=\"watched\".* [1-9].*", true);
         awaitMetric("owner\\{consumer=\"watched\".*", false);

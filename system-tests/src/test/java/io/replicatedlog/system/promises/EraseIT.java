@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Follower;
-import io.replicatedlog.client.Position;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -74,9 +73,8 @@ class EraseIT {
         cluster.awaitAllCaughtUp();
 
         try (var log = io.replicatedlog.client.LogClient.of(cluster.primary().url());
-                Follower ofErased = log.feed("account-9").follow(Bookmark.START, event -> {});
-                Follower ofStream = log.stream("account-9").follow(Position.START, event -> {})) {
-            await().until(() -> ofErased.erased() && ofStream.erased());
+                Follower ofErased = log.feed("account-9").follow(Bookmark.START, event -> {})) {
+            await().until(ofErased::erased);
         }
         assertThat(new Program("python3", "-B", "examples/python/withdraw.py", "account-9", "100")
                         .with("REPLICATEDLOG_URL", cluster.secondary(1).url())

@@ -12,7 +12,6 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.LogEvent;
 import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.Position;
 import io.replicatedlog.client.RefusedException;
@@ -77,27 +76,22 @@ class ErasingClientIT {
         FeedPage page = join(log.feed().read(new Bookmark("", first), 3, Level.LINEARIZABLE));
         assertThat(page.entries()).map(FeedEvent.Entry::erased).containsExactly(false, true, false);
         assertThat(page.entries()).map(FeedEvent.Entry::erasure).containsExactly(false, false, true);
-        assertThat(join(log.read(first + 1, 1, Level.LINEARIZABLE))
-                        .entries()
-                        .get(0)
-                        .erased())
-                .isTrue();
         assertThat(erased.offset()).isEqualTo(first + 2);
-        assertThat(join(log.stream("mail-2").read(0, 1)).erased()).isTrue();
+        assertThat(join(log.stream("mail-2").readAll()).erased()).isTrue();
         assertThatThrownBy(() -> join(log.erase("mail-*", Instant.EPOCH, "")))
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining("No message of mail-* from before");
     }
 
     @Test
-    void shouldFollowAStreamAfterAPositionThatIsErased() {
+    void shouldFollowAStreamAfterAnEntryThatIsErased() {
         append("followed", "secret");
-        Position position = join(log.stream("followed").last()).orElseThrow().position();
+        Bookmark erased = join(log.stream("followed").readLast()).entries().get(0).bookmark();
         join(log.erase("followed", ""));
         join(log.stream("followed").readLast()); // the secondary has the erasure
 
         try (Follower follower =
-                log.stream("followed").follow(position, event -> received.add(((LogEvent.Entry) event).message()))) {
+                log.feed("followed").follow(erased, event -> { if (event instanceof FeedEvent.Entry entry) { received.add(entry.message()); } })) {
             append("followed", "later");
             await().until(() -> received.contains("later"));
             assertThat(follower.ended().toCompletableFuture()).isNotDone();

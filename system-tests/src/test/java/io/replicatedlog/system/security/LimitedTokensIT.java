@@ -12,10 +12,7 @@ import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.LogEvent;
-import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.LogStream;
-import io.replicatedlog.client.Position;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.system.fixture.Metrics;
@@ -96,14 +93,8 @@ class LimitedTokensIT {
                 }
             }
             BlockingQueue<Object> events = new LinkedBlockingQueue<>();
-            reader.stream("order-2").follow(Position.START, events::add);
-            assertThat(((LogEvent.Entry) events.take()).by()).isEqualTo("orders");
             reader.feed("order-*").follow(Bookmark.START, events::add);
             assertThat(((FeedEvent.Entry) events.take()).by()).isEqualTo("orders");
-            assertThatThrownBy(() -> join(reader.stream("order-2")
-                            .follow(new Position(0, 1), event -> {})
-                            .ended()))
-                    .hasCauseInstanceOf(LogReplacedException.class);
 
             billing.consume("billing", "order-*", entry -> entry.append("bills", "for " + entry.by()));
             await().atMost(PATIENCE)

@@ -1,6 +1,7 @@
 package io.replicatedlog.system.operation.orders;
 
-import io.replicatedlog.client.Level;
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.cdi.LogReadiness;
 import jakarta.annotation.PostConstruct;
@@ -38,7 +39,7 @@ public class OrdersResource {
     /** The client ends the follower together with the application. */
     @PostConstruct
     void follow() {
-        log.follow(0, Level.COMMITTED, event -> seen.increment());
+        log.feed().follow(Bookmark.START, event -> seen.add(event instanceof FeedEvent.Entry ? 1 : 0));
     }
 
     @GET

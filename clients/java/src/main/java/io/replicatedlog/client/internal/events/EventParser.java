@@ -10,8 +10,6 @@ import java.util.List;
 /** Parses a stream of server-sent events that arrives in parts of any size. Reads each byte once. Not thread-safe. */
 public final class EventParser {
 
-    public static final String ID = "id";
-
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** The bytes of the incomplete line. */
@@ -26,13 +24,7 @@ public final class EventParser {
     /** The data of the incomplete event; {@code null} before its first line of data. */
     private StringBuilder data;
 
-    /** The id of the incomplete event; {@code null} if there is none. */
-    private String id;
-
-    /**
-     * A complete event. An id without data becomes an event with the name {@value #ID}, and the id as its data. The
-     * parser ignores other events without data.
-     */
+    /** A complete event. The parser ignores events without data. */
     public record Event(String name, String data) {}
 
     /** @return the events that are complete now */
@@ -76,12 +68,9 @@ public final class EventParser {
         if (text.isEmpty()) {
             if (data != null) {
                 events.add(new Event(name, data.toString()));
-            } else if (id != null) {
-                events.add(new Event(ID, id));
             }
             name = "";
             data = null;
-            id = null;
         } else if (colon > 0) {
             String value = text.substring(text.startsWith(" ", colon + 1) ? colon + 2 : colon + 1);
             switch (text.substring(0, colon)) {
@@ -90,8 +79,7 @@ public final class EventParser {
                     data = data == null
                             ? new StringBuilder(value)
                             : data.append('\n').append(value);
-                case "id" -> id = value;
-                default -> {} // the retry delay
+                default -> {} // the id, or the retry delay
             }
         }
     }

@@ -45,9 +45,6 @@ public final class PageConnection implements Connection {
     /** The log of the first answer; {@code null} before that answer. */
     private String logId;
 
-    /** The epoch of the last entry, if the log may have replaced this entry unnoticed; otherwise -1. */
-    private long uncertainEpoch = -1;
-
     /** Set if the latest read has found nothing. */
     private boolean isIdle;
 
@@ -154,7 +151,6 @@ public final class PageConnection implements Connection {
             }
         } else {
             from = trimmedTo;
-            uncertainEpoch = -1;
             events.add(new Event("trimmed", "{\"start\":" + from + "}"));
         }
         if (!wasOpen && reply.status() == 200) {
@@ -179,23 +175,11 @@ public final class PageConnection implements Connection {
             }
             return false;
         }
-        List<JsonObject> entries = page.getJsonArray("entries").getValuesAs(JsonObject.class);
-        if (!entries.isEmpty()) {
-            // Two entries of one epoch come from one primary, so the second one continues the first.
-            if (uncertainEpoch >= 0 && uncertainEpoch != ClientJson.number(entries.get(0), "epoch")) {
-                return false;
-            }
-            JsonObject last = entries.get(entries.size() - 1);
-            boolean isCertain = ClientJson.number(last, "offset") < committed
-                    && !reply.logId().isEmpty();
-            uncertainEpoch = isCertain ? -1 : ClientJson.number(last, "epoch");
-        }
         if (page.getBoolean("erased", false)) {
             events.add(new Event("erased", "{}"));
         }
-        entries.forEach(entry -> events.add(new Event("entry", entry.toString())));
+        page.getJsonArray("entries").forEach(entry -> events.add(new Event("entry", entry.toString())));
         from = Math.max(from, ClientJson.number(page, "next"));
-        events.add(new Event(EventParser.ID, Long.toString(from - 1)));
         JsonObjectBuilder position = ClientJson.newObject().add("next", from);
         if (!request.lastEntry().isEmpty() && !reply.lastEntry().isEmpty() && committed >= from) {
             request = request.after(reply.lastEntry());
