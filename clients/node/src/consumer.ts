@@ -493,9 +493,8 @@ async function unlessTrimmed<T>(read: Promise<T>): Promise<T | TrimmedError> {
 
 /** The reason of a `HandlerUnavailableError`, also if that is the cause of the error; otherwise nothing. */
 function outageIn(error: unknown, depth = 20): string {
-  const { name, message, cause } = Object(error) as Partial<Error>;
-  // Only the name tells the error of an older copy of this package.
-  if (error instanceof HandlerUnavailableError || name === 'HandlerUnavailableError') return printable(message ?? '', 300) || 'it is unavailable';
+  const { message, cause } = Object(error) as Partial<Error>;
+  if (error instanceof HandlerUnavailableError) return printable(message ?? '', 300) || 'it is unavailable';
   return cause && depth > 0 ? outageIn(cause, depth - 1) : '';
 }
 

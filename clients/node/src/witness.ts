@@ -14,7 +14,7 @@ export class Witness {
     if (lastEntry && offsetOf(lastEntry) < 0) throw new TypeError('lastEntry must be the position of an entry, such as 17@1798700000000');
   }
 
-  /** Notes the headers of an answer. Nodes before release 0.7.0 name no entry. */
+  /** Notes the headers of an answer. */
   passed(logId: string, lastEntry: string): void {
     this.logId = logId;
     if (offsetOf(lastEntry) > offsetOf(this.lastEntry)) this.lastEntry = lastEntry;

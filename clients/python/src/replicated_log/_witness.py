@@ -18,7 +18,7 @@ class Witness:
         self.last_entry = last_entry
 
     def passed(self, log_id: str, last_entry: str) -> None:
-        """Notes the headers of an answer. Nodes before release 0.7.0 name no entry."""
+        """Notes the headers of an answer."""
         self.log_id = log_id
         self.last_entry = max(self.last_entry, last_entry, key=_offset)
 

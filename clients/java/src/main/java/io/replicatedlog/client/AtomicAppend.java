@@ -60,7 +60,7 @@ public final class AtomicAppend {
         return new AtomicAppend().with("", messages);
     }
 
-    /** Stores all messages in the order in which they are added. Nodes before release 0.6.0 refuse a stream that is added twice. */
+    /** Stores all messages in the order in which they are added. */
     public AtomicAppend inOrder() {
         return new AtomicAppend(last, expected, true);
     }

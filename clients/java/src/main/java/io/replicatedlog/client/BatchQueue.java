@@ -171,8 +171,8 @@ final class BatchQueue {
     }
 
     /**
-     * Records that a shared request was refused as a whole. Unless it was too large, the node is of an earlier release, or a proxy does
-     * not know the path. Each batch then gets its own request, and its own answer.
+     * Records that a shared request was refused as a whole. Unless it was too large, a proxy may not know the path, or the
+     * cause may be in one line. Each batch then gets its own request, and its own answer.
      */
     void refusedTogether(List<MessageBatch> lines, RefusedException refused, long nowMs) {
         if (refused.status() == TOO_LARGE) {

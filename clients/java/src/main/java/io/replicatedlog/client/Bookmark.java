@@ -59,7 +59,7 @@ public record Bookmark(String logId, long offset) {
 
     /**
      * Returns the last entry that the reader has passed; {@link Position#START} if that is unknown. A log whose disks were reverted keeps
-     * its id, but lacks this entry. A read from this bookmark then fails with a {@link LogReplacedException}, at nodes from release 0.7.0 on.
+     * its id, but lacks this entry. A read from this bookmark then fails with a {@link LogReplacedException}.
      * The result is no component, so {@code equals} ignores it.
      */
     public Position lastEntry() {
@@ -71,7 +71,7 @@ public record Bookmark(String logId, long offset) {
         return new ReadDetails("", false, false, entry).attachTo(new Bookmark(logId, offset));
     }
 
-    /** Returns the text to store: that of {@link #toString}, and the {@link #lastEntry}. Clients before release 0.7.0 cannot parse it. */
+    /** Returns the text to store: that of {@link #toString}, and the {@link #lastEntry}. */
     public String text() {
         return lastEntry().offset() < 0 ? toString() : this + ";" + lastEntry();
     }

@@ -2,9 +2,7 @@ package io.replicatedlog.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
-import io.replicatedlog.client.internal.http.ProblemDocument;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The routes below {@code /api/v1/consumers}, with the JSON of the HTTP API. {@link io.replicatedlog.client.consumer.Consumers} has
  * a method for each. A change is not repeated once a node may have received it: its stage then fails with an
- * {@link OutcomeUnknownException}. Nodes before release 0.6.0 refuse every request. Thread-safe.
+ * {@link OutcomeUnknownException}. Thread-safe.
  */
 public final class ConsumerRoutes {
 
@@ -45,23 +43,6 @@ public final class ConsumerRoutes {
     /** @param changesLog true to wait for the client's earlier appends */
     private CompletionStage<JsonObject> send(boolean changesLog, NodeRequest request) {
         CompletableFuture<Void> turn = changesLog ? writer.turn() : CompletableFuture.completedFuture(null);
-        return reader.stage(turn.thenCompose(any -> reader.fetch(request, reply -> ClientJson.object(reply.body())))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        NoAnswer.unwrap(failure) instanceof RefusedException refused
-                                        && "not-found".equals(refused.type())
-                                ? needsUpgrade()
-                                : failure)));
-    }
-
-    private static RefusedException needsUpgrade() {
-        return new RefusedException(new ProblemDocument(
-                404,
-                "not-found",
-                "Listing and changing consumers needs release 0.6.0 on this node and on the primary. Upgrade the nodes, or use"
-                        + " the program or client of their release",
-                true,
-                -1,
-                -1,
-                ""));
+        return reader.stage(turn.thenCompose(any -> reader.fetch(request, reply -> ClientJson.object(reply.body()))));
     }
 }

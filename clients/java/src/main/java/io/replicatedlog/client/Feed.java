@@ -41,7 +41,6 @@ public class Feed {
 
     /**
      * Returns this feed with its {@linkplain FeedEvent.Entry#erased erased} entries, which a stream or a prefix otherwise leaves out.
-     * Nodes before release 0.5.0 refuse its reads.
      */
     public Feed withErased() {
         return new Feed(reader, selection.showing("erased"));
@@ -49,8 +48,8 @@ public class Feed {
 
     /**
      * Returns this feed with the {@linkplain FeedEvent.Entry#erasure erasures} that select its entries, in order with the entries.
-     * The message of an erasure is {@code {"streams":"order-17","before":9120}} or {@code {"offset":9120}}. Nodes before release
-     * 0.6.0 refuse the reads of this feed, and no node reads it backwards.
+     * The message of an erasure is {@code {"streams":"order-17","before":9120}} or {@code {"offset":9120}}.
+     * This feed cannot be read backwards.
      */
     public Feed withErasures() {
         return new Feed(reader, selection.showing("erasures"));
@@ -59,7 +58,7 @@ public class Feed {
     /**
      * Returns the entries of this feed whose JSON has a value at a path, as in {@code where("customer.id", "17")}. A string, a number
      * is compared by its value, and a boolean as its text. The node applies all filters, and leaves erased entries out. A page can then be empty
-     * although the feed {@linkplain FeedPage#hasMore has more}. Nodes before release 0.6.0 refuse a filter.
+     * although the feed {@linkplain FeedPage#hasMore has more}.
      */
     public Feed where(String path, String value) {
         return new Feed(
@@ -93,7 +92,7 @@ public class Feed {
 
     /**
      * Returns this feed with smaller pages, for a small heap. A page that goes forwards ends with the entry whose message reaches
-     * this total size. Nodes before release 0.6.0 refuse such a page.
+     * this total size.
      *
      * @param bytes from 1 to 16 MiB, which is the default
      */
@@ -162,7 +161,7 @@ public class Feed {
     }
 
     /**
-     * Reads the newest entries, the newest first. Nodes before release 0.5.0 refuse this read.
+     * Reads the newest entries, the newest first.
      *
      * @see #read(Bookmark, int, Level)
      */
@@ -286,9 +285,8 @@ public class Feed {
         return reader.fetch(request.after(place.lastEntry().toString()), reply -> {
             Position last = place.lastEntry().furthest(Position.ofNode(reply.lastEntry())); // the node may lag behind
             reader.passed(last);
-            // A node reports lost entries only for one stream, and only if it is new enough to name its log.
-            boolean isLossUnreported =
-                    from.isEmpty() && (!selection.isStream() || reply.logId().isEmpty());
+            // A node reports lost entries only for one stream.
+            boolean isLossUnreported = from.isEmpty() && !selection.isStream();
             return parser.apply(new FeedPages.Unparsed(
                     reply.after(last.toString()), reply.logId().isEmpty() ? logId : reply.logId(), isLossUnreported));
         });

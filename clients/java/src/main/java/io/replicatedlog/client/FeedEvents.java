@@ -22,7 +22,7 @@ final class FeedEvents {
     /** The subscriber has all entries of the feed below this offset. */
     private long next;
 
-    /** Set once a connection without the id of the log was given up. */
+    /** Set once a connection without the id of the log was given up. That happens only once, because a proxy may drop the header. */
     private boolean hasAskedAgain;
 
     private boolean mustReconnect;

@@ -25,15 +25,11 @@ public interface Follower extends AutoCloseable {
     CompletionStage<Void> ended();
 
     /** Returns why no node has sent events or heartbeats for 10 s, for a health check. Sends no request. */
-    default Optional<String> failure() {
-        return Optional.empty();
-    }
+    Optional<String> failure();
 
     /**
      * Returns whether erased entries of the stream or the prefix were left out so far. The result is true before the handler receives
      * the entries behind them. Check it before you decide from a state that the handler has built.
      */
-    default boolean erased() {
-        return false;
-    }
+    boolean erased();
 }

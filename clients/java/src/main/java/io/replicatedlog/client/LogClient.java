@@ -300,7 +300,7 @@ public class LogClient implements AutoCloseable {
 
     /**
      * Erases the messages before a bookmark, like {@link #erase(String, String)}, also those that the log has trimmed. A call that
-     * comes late or twice erases no newer entry, and none of another log. Nodes before release 0.6.0 refuse the call.
+     * comes late or twice erases no newer entry, and none of another log.
      */
     public CompletionStage<Erased> eraseBefore(String streams, Bookmark end, String reason) {
         JsonObjectBuilder selection = ClientJson.newObject()

@@ -19,7 +19,7 @@ public sealed class RefusedException extends LogException permits LogReplacedExc
     /** -1 if the answer did not contain the end. */
     private final long end;
 
-    /** Empty if the answer named no stream; {@code null} if an earlier release has serialized the exception. */
+    /** Empty if the answer named no stream. */
     private final String stream;
 
     RefusedException(ProblemDocument problem) {
@@ -66,6 +66,6 @@ public sealed class RefusedException extends LogException permits LogReplacedExc
 
     /** Returns the stream whose condition does not hold ({@code end-moved}). */
     public Optional<String> stream() {
-        return Optional.ofNullable(stream).filter(name -> !name.isEmpty());
+        return Optional.of(stream).filter(name -> !name.isEmpty());
     }
 }

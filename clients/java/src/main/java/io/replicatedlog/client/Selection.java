@@ -28,9 +28,8 @@ record Selection(String streams, String shown, String paging, boolean isStream) 
                 : new Selection("/api/v1/streams/" + streams + "?", "", "", true);
     }
 
-    /** The whole log always shows everything, and older nodes would refuse the parameters. */
     String path() {
-        return streams.equals(WHOLE_LOG.streams) ? streams : streams + shown;
+        return streams + shown;
     }
 
     /** @param parameter whose value is {@code show} */

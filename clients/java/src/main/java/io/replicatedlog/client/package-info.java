@@ -11,7 +11,7 @@
  * client follows no redirect to the primary, because the name by which nodes know it may not exist where the client runs.
  *
  * <p>Up to 1,000 appends with keys or conditions are lines of one request. The client repeats the lines from the first one
- * without an outcome on. A condition on the whole log ends its request, so conditions on streams are faster. If a node or a
+ * without an outcome on. A condition on the whole log ends its request, so conditions on streams are faster. If a
  * proxy does not know such requests, each append takes its own, and the client tries again every 2 s.
  *
  * <p><b>Behind a proxy that buffers events,</b> a follower logs a warning, and continues with reads that wait for entries.

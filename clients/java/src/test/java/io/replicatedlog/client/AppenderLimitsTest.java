@@ -87,7 +87,7 @@ class AppenderLimitsTest extends AppenderFixture {
         assertThat(ready).isCompleted();
     }
 
-    /** The nodes are of an earlier release, and take 2 or 20 ms for each append. */
+    /** A proxy rejects shared requests, and the nodes take 2 or 20 ms for each append. */
     @Test
     void shouldNotBeReadyForAppendsThatWouldExpire() {
         appender = appender(

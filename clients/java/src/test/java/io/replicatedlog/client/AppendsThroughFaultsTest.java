@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random runs of an appender whose primary changes, and whose nodes lose, delay and refuse requests. The log must store
- * each accepted message once and in order. Some nodes are of a release without shared requests.
+ * each accepted message once and in order. Some nodes are behind a proxy that rejects shared requests.
  */
 class AppendsThroughFaultsTest {
 
@@ -49,7 +49,7 @@ class AppendsThroughFaultsTest {
     private final List<String> accepted = new ArrayList<>();
 
     private int primary;
-    private int oldNodes;
+    private int proxiedNodes;
     private int sharedRequests;
 
     static IntStream seeds() {
@@ -61,7 +61,7 @@ class AppendsThroughFaultsTest {
     @MethodSource("seeds")
     void shouldAppendEachMessageOnceAndInOrder(int seed) {
         Random random = new Random(seed);
-        oldNodes = seed % NODES;
+        proxiedNodes = seed % NODES;
         Appender appender = new Appender(
                 nodes.nodes(),
                 () -> Long.toHexString(random.nextLong()),
@@ -91,7 +91,7 @@ class AppendsThroughFaultsTest {
                 assertThat(stage).isCompletedExceptionally();
             }
         });
-        if (oldNodes == 0) {
+        if (proxiedNodes == 0) {
             assertThat(sharedRequests > 0).as("shared requests").isEqualTo(seed % 4 != 0);
         }
     }
@@ -128,7 +128,7 @@ class AppendsThroughFaultsTest {
 
     private void answer(Sent sent, Random random) {
         boolean isRedirected = sent.request().path().contains("redirect");
-        if (sent.isShared() && (sent.node() < oldNodes || primary < oldNodes)) {
+        if (sent.isShared() && sent.node() < proxiedNodes) {
             sent.refuse(404, "not-found", "no");
             return;
         }

@@ -117,11 +117,11 @@ class FeedTest {
                         "entries?prefix=order-&from=20&limit=5&level=committed log-1");
     }
 
-    /** A node without the header is of an earlier release, which does not report the loss. */
+    /** Only for one stream does a node report the loss itself. */
     @ParameterizedTest
-    @CsvSource({"order-17, log-1, false", "order-17, '', true", "order-*, log-1, true", "*, log-1, true"})
-    void shouldSayThatAFeedMayHaveLostEntries(String streams, String logId, boolean isTrimmed) {
-        answers.add(new Answer(200, logId, page(50, "", 30)));
+    @CsvSource({"order-17, false", "order-*, true", "*, true"})
+    void shouldSayThatAFeedMayHaveLostEntries(String streams, boolean isTrimmed) {
+        answer(page(50, "", 30));
 
         assertThat(join(client.feed(streams).read(Bookmark.START, 5, Level.COMMITTED))
                         .trimmed())
@@ -198,7 +198,7 @@ class FeedTest {
                         "entries?prefix=order-&from=20&level=committed log-1");
     }
 
-    /** The first connection starts before the node has a log. A node of an earlier release never names its log. */
+    /** The first connection starts before the node has a log. A proxy may drop the header every time. */
     @ParameterizedTest
     @ValueSource(strings = {LOG, ""})
     void shouldAskOnceMoreForTheIdOfTheLog(String logId) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public final class Schema {
 
-    /** The format of pinned tables. It differs from format 1 only in that release 0.6.0, which would ignore the pin, refuses it. */
+    /** The format of pinned tables. It has the same columns as format 1. */
     public static final int PINNED_FORMAT = 2;
 
     /** PostgreSQL cuts a name after 63 bytes, and the longest suffix needs room. */

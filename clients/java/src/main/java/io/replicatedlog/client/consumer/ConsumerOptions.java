@@ -176,7 +176,7 @@ public final class ConsumerOptions {
     /**
      * Makes the handler also receive the {@linkplain Delivery#erasure erasures} that select its streams, in order with the entries. In
      * {@linkplain #parallel parallel}, an erasure waits for the earlier entries of its streams, and their later entries wait for it. An
-     * erasure is never set aside. Nodes before release 0.6.0 refuse the reads of such a consumer.
+     * erasure is never set aside.
      */
     public ConsumerOptions withErasures() {
         return with(copy -> copy.hasErasures = true);

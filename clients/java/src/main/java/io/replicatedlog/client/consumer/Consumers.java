@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lists and changes the consumers of a log, whether they run or not. The primary does the work, from release 0.6.0 on. Each method
+ * Lists and changes the consumers of a log, whether they run or not. The primary does the work. Each method
  * blocks, and throws the {@link LogException} of a failed request. A change that the consumer does not allow throws an
  * {@link IllegalArgumentException} with the reason, and changes nothing. Thread-safe.
  */

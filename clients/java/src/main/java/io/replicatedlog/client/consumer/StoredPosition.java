@@ -49,7 +49,7 @@ record StoredPosition(
     /**
      * The entries that the consumer passes without handling them.
      *
-     * @param failed the number of records in {@code failed:NAME} that the plan has not closed. Instances of 0.3.0 drop this number
+     * @param failed the number of records in {@code failed:NAME} that the plan has not closed
      * @param lostBelow entries below this offset may stay unhandled, as after a trim; 0 for no loss
      * @param aside the unread entries that an operator has set aside; never changed
      */

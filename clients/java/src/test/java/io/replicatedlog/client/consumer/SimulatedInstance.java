@@ -66,7 +66,7 @@ final class SimulatedInstance implements Surroundings {
     /** Calls {@link #finish}, at once or later. A synchronous handler also delays {@link ConsumerRules#returned}. */
     BiConsumer<SimulatedInstance, Attempt> handler = (self, attempt) -> self.finish(attempt, 0, true);
 
-    /** Set for an instance that drops the members which release 0.5.0 does not know. */
+    /** Set for an instance that drops the optional fields of a position, as a consumer in another language may. */
     boolean isOlder;
 
     Network network = Network.SOUND;
