@@ -45,7 +45,6 @@ public class LogAutoConfiguration {
     @ConditionalOnMissingBean
     LogClient replicatedLogClient(ServiceSettings settings, ApplicationContext context) {
         LogClientBuilder builder = ClientSettings.builder(settings);
-        settings.group("client").refuseUnknown();
         return builder.mappers(events -> EventMapper.among(
                         type -> Optional.ofNullable(
                                 context.getBeanProvider(type).getIfAvailable()),

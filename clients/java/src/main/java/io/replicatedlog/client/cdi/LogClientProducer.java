@@ -60,7 +60,6 @@ public class LogClientProducer {
                 .executor(executor)
                 .mappers(new ApplicationBeans(beans)::mapperFor)
                 .build();
-        settings.group("client").warnOfUnknown(); // earlier releases allowed an application its own settings there
     }
 
     @PreDestroy

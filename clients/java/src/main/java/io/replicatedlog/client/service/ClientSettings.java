@@ -16,13 +16,18 @@ public final class ClientSettings {
         return all.text("client.nodes").or(TestableUrls::ofTest).isPresent();
     }
 
-    /** Sends no request. */
+    /**
+     * Sends no request.
+     *
+     * @throws IllegalArgumentException if a setting is invalid or unknown
+     */
     public static LogClientBuilder builder(ServiceSettings all) {
         ServiceSettings settings = all.group("client");
         LogClientBuilder builder =
                 TestableUrls.ofTest().map(urls -> ofTest(urls, settings)).orElseGet(() -> configured(settings));
         settings.optional("timeout-ms", ClientSettings::time).ifPresent(builder::timeout);
         settings.optional("answer-timeout-ms", ClientSettings::time).ifPresent(builder::answerTimeout);
+        settings.refuseUnknown();
         return builder;
     }
 

@@ -29,7 +29,7 @@ public final class ServiceJobs {
         ServiceSettings inbox = settings.group("inbox");
         tableCreations = inbox.isOn("create", false) || hasJobs ? source().tableCreations(settings, pools) : List.of();
         List.of("table", "data-source").forEach(inbox::accept);
-        inbox.warnOfUnknown(); // a service that uses the inbox also fails
+        inbox.refuseUnknown();
         settings.group("outbox").refuseUnknown();
         settings.group("mirror").refuseUnknown();
     }

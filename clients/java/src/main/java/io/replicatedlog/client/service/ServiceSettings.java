@@ -131,7 +131,7 @@ public final class ServiceSettings {
         }
     }
 
-    /** Logs each setting of this group that was not read so far. For groups in which an earlier release accepted any name. */
+    /** Logs each setting of this group that was not read so far. For groups whose settings the application may still read later. */
     public void warnOfUnknown() {
         unknown().forEach(Logger.getLogger(ServiceSettings.class.getName())::warning);
     }

@@ -1,8 +1,10 @@
 package io.replicatedlog.client.cdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.replicatedlog.client.service.ClientSettings;
 import io.replicatedlog.client.service.ConsumerSettings;
 import io.replicatedlog.client.service.ServiceJobs;
 import io.replicatedlog.client.service.ServiceSettings;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,7 +37,6 @@ class ConfigValuesTest {
             replicatedlog.cleint.nodes=3                                                | replicatedlog.cleint.nodes
             replicatedlog.mirrer.a.streams=3                                            | replicatedlog.mirrer.a.streams
             replicatedlog.heallth.readiness=3                                           | replicatedlog.heallth.readiness
-            replicatedlog.inbox.tabel=b                                                 | replicatedlog.inbox.tabel
             replicatedlog.consumer.billing.atempts=3                                    | replicatedlog.consumer.billing.atempts
             replicatedlog.consumer.billing.leaseMs=3000                                 | replicatedlog.consumer.billing.leaseMs
             mp.messaging.incoming.a.connector=replicated-log mp.messaging.incoming.a.stream=${UNSET} | mp.messaging.incoming.a.stream
@@ -59,7 +61,24 @@ class ConfigValuesTest {
         assertThat(warningsOf(settings)).isEmpty();
     }
 
-    private static List<String> warningsOf(String settings) {
+    @Test
+    void shouldRejectAnUnknownSettingOfTheInbox() {
+        assertThatThrownBy(() -> warningsOf("replicatedlog.inbox.tabel=b"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("replicatedlog.inbox.tabel has no effect");
+    }
+
+    @Test
+    void shouldRejectAnUnknownSettingOfTheClient() {
+        ApplicationSettings application = configured("replicatedlog.client.nodes=http://127.0.0.1:1 replicatedlog.client.timeout=5");
+        application.open();
+
+        assertThatThrownBy(() -> ClientSettings.builder(application.all()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("replicatedlog.client.timeout has no effect");
+    }
+
+    private static ApplicationSettings configured(String settings) {
         Map<String, String> properties = new HashMap<>();
         Map<String, String> variables = new HashMap<>();
         for (String setting : settings.split(" ")) {
@@ -71,6 +90,11 @@ class ConfigValuesTest {
                 .addDefaultInterceptors()
                 .withSources(new PropertiesConfigSource(properties, "file", 100), new EnvConfigSource(variables, 300))
                 .build();
+        return application;
+    }
+
+    private static List<String> warningsOf(String settings) {
+        ApplicationSettings application = configured(settings);
         List<String> warnings = new ArrayList<>();
         Logger log = Logger.getLogger(ServiceSettings.class.getName());
         log.setFilter(line -> !warnings.add(line.getMessage()));
