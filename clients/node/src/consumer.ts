@@ -18,7 +18,7 @@ import {
 import { Warnings } from './nodes.js';
 import type { ConsumeOptions } from './options.js';
 import { type Changes, type Deletion, type Failing, HOLD, isRetrying, MAX_LEASE_MS, parse, type Position, pruned, recordsDone } from './position.js';
-import { clearInterval, now, pause, setInterval } from './time.js';
+import { backoffMs, clearInterval, now, pause, setInterval } from './time.js';
 import { Witness } from './witness.js';
 
 /** A position that saves much of the handler's time does not wait for its period. Each entry counts as some work. */
@@ -403,10 +403,10 @@ export class Consumer {
       }
       if (outage) {
         this.#warnings.failing(`its handler is unavailable: ${outage}`);
-        await this.#wait(Math.min(5_000, 250 * 2 ** outages++), outage);
+        await this.#wait(backoffMs(250, 5_000, outages++), outage);
       } else {
         this.#warnings.say(`has failed in attempt ${failures} at offset ${entry.offset}: ${(failure.error as Error | undefined)?.stack ?? why}`);
-        await this.#wait(failures >= limit ? 0 : Math.min(60_000, 500 * 2 ** failures), '');
+        await this.#wait(failures >= limit ? 0 : backoffMs(1_000, 60_000, failures - 1), '');
       }
       if (!isKept && !(await unlessTrimmed(this.#reread(entry.stream, entry.offset)))) return this.#pass(passed);
     }

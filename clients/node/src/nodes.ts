@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { Connections, type Failure, type Response, TIME_OUT } from './connections.js';
 import { ConflictError, HopelessError, LogReplacedError, OutcomeUnknownError, RefusedError, TrimmedError, UnavailableError } from './errors.js';
 import type { LogOptions } from './options.js';
-import { now, pause } from './time.js';
+import { backoffMs, now, pause } from './time.js';
 import { Turns } from './turns.js';
 
 const ANSWER_MS = 5_000;
@@ -208,7 +208,7 @@ export class Tries {
     this.#failures.set(urls[this.#node] ?? '', failure);
     this.nodes.current = (this.#node + 1) % urls.length;
     if (++this.#count % urls.length === 0) {
-      this.#dueAt = now() + (Math.min(LONGEST_PAUSE_MS, 50 * 2 ** (this.#count / urls.length)) * (1 + Math.random())) / 2;
+      this.#dueAt = now() + (backoffMs(50, LONGEST_PAUSE_MS, this.#count / urls.length) * (1 + Math.random())) / 2;
     }
   }
 

@@ -15,7 +15,7 @@ from typing import Any, Literal
 
 from ._appends import Pending, append_alone
 from ._calls import PAGE_ENTRIES, POLL_MS, Calls, Page, path_of
-from ._nodes import LOGGER, HopelessError, Warnings
+from ._nodes import LOGGER, HopelessError, Warnings, backoff
 from ._position import HOLD, MAX_LEASE_MS, is_retrying, parse, pruned, records_done
 from ._steps import Call, Pause, Steps, Stopped, WrongFunctionError
 from ._types import (
@@ -469,10 +469,10 @@ class Consumer:
             if outage:
                 self._warnings.failing(f"its handler is unavailable: {outage}")
                 outages += 1
-                pause = min(5, 0.25 * 2 ** min(outages - 1, 10))
+                pause = backoff(0.25, 5, outages - 1)
             else:
                 LOGGER.warning("Consumer %s: attempt %s at offset %s failed", self._name, failures, entry.offset, exc_info=error)
-                pause = 0 if failures == limit else min(60, 2 ** min(failures - 1, 10))
+                pause = 0 if failures == limit else backoff(1, 60, failures - 1)
             yield from self._wait(pause, outage)
             with suppress(TrimmedError):
                 if not is_kept and (yield from self._reread(entry.stream, entry.offset)) is None:

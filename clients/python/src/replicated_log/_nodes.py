@@ -2,6 +2,7 @@
 
 import json
 import logging
+import math
 import os
 import random
 import re
@@ -231,7 +232,7 @@ class Tries:
         self._nodes.current = (self._node + 1) % len(urls)
         self._count += 1
         if self._count % len(urls) == 0:
-            longest = min(LONGEST_PAUSE_SECONDS, 0.05 * 2 ** min(self._count // len(urls), 10))
+            longest = backoff(0.05, LONGEST_PAUSE_SECONDS, self._count // len(urls))
             self._due = time.monotonic() + random.uniform(longest / 2, longest)
 
     def succeeded(self) -> None:
@@ -252,6 +253,11 @@ class Tries:
             return f"The client is closed; {causes}".removesuffix("; ")
         urls = self._nodes.urls
         return causes or f"{urls[self._nodes.current % len(urls)]}: {TIME_OUT}"  # the first try is still under way
+
+
+def backoff(first: float, last: float, doublings: int) -> float:
+    """A delay that doubles up to a limit. Neither the standard library nor httpx offers one."""
+    return min(last, math.ldexp(first, min(doublings, 64)))
 
 
 def _urls(given: str | Sequence[str]) -> list[str]:

@@ -1,5 +1,7 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.threads.Backoff;
+
 import io.replicatedlog.client.UnavailableException.Reason;
 import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
@@ -29,8 +31,8 @@ final class Call {
     /** The size from which a request may need long to leave the buffers of the network, where the client cannot see it move. */
     private static final int LARGE_BYTES = 64 * 1024;
 
-    /** The most times that the client doubles its patience for a large request. */
-    private static final int MAX_DOUBLINGS = 3;
+    /** The client's patience for a large request doubles with each silence, up to this many timeouts. */
+    private static final int MAX_PATIENCE = 8;
 
     private final Nodes nodes;
 
@@ -187,8 +189,8 @@ final class Call {
             mayBeStored = isAppend;
         }
         NodeRequest variant = variant(next.mayForward(), mayHaveBeenStored);
-        int doublings = variant.body().length < LARGE_BYTES ? 0 : Math.min(silences, MAX_DOUBLINGS);
-        CompletableFuture<Reply> sent = nodes.send(next.node(), variant, nodes.answerTimeoutMs() << doublings);
+        long patienceMs = new Backoff(nodes.answerTimeoutMs(), MAX_PATIENCE * nodes.answerTimeoutMs()).ms(variant.body().length < LARGE_BYTES ? 0 : silences);
+        CompletableFuture<Reply> sent = nodes.send(next.node(), variant, patienceMs);
         attempt = sent;
         if (result.isDone()) {
             sent.cancel(true); // aborted meanwhile

@@ -129,7 +129,7 @@ public final class Run {
         problems.accept(Optional.of("Waiting for " + cause));
         work.failed(failure, cause);
         Thread.sleep(pauseMs);
-        pauseMs = Math.min(LAST_PAUSE_MS, 2 * pauseMs);
+        pauseMs = Math.min(LAST_PAUSE_MS, 2 * pauseMs); // the client does not export its Backoff
         failedNanos = System.nanoTime();
     }
 

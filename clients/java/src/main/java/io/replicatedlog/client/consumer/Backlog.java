@@ -1,5 +1,7 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.internal.threads.Backoff;
+
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import io.replicatedlog.client.consumer.Attempt.Retry;
@@ -36,8 +38,7 @@ final class Backlog {
 
     private static final long MAX_APPEND_CHARACTERS = 512 << 10;
 
-    private static final long FIRST_RETRY_MS = 1_000;
-    private static final long LAST_RETRY_MS = 60_000;
+    private static final Backoff RETRIES = new Backoff(1_000, 60_000);
 
     /** The most entries that are delivered alone after one take-over. Each one costs an append. */
     static final int MAX_SUSPECTS = 1_000;
@@ -418,7 +419,7 @@ final class Backlog {
             settle(attempt, State.GIVEN_UP);
             return why + "; the entry goes to " + assignment.failedStream();
         }
-        long waitMs = Math.max(askedMs, Math.min(LAST_RETRY_MS, FIRST_RETRY_MS << Math.min(attempt.attempt() - 1, 16)));
+        long waitMs = Math.max(askedMs, RETRIES.ms(attempt.attempt() - 1));
         noteTrouble(attempt, attempt.attempt(), error);
         window.repeat(attempt, new Retry(attempt.attempt(), nowMs + waitMs, why));
         return why + "; next attempt in " + waitMs / 1_000 + " s";
@@ -434,7 +435,7 @@ final class Backlog {
     void excuse(Attempt attempt, long nowMs) {
         if (end(attempt)) {
             Retry before = attempt.retry();
-            window.repeat(attempt, new Retry(before.failures(), nowMs + FIRST_RETRY_MS, before.why()));
+            window.repeat(attempt, new Retry(before.failures(), nowMs + RETRIES.firstMs(), before.why()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.internal.threads.Backoff;
+
 import static io.replicatedlog.client.consumer.Alarm.LONG_AGO;
 import static io.replicatedlog.client.consumer.Alarm.NEVER;
 import static java.util.logging.Level.INFO;
@@ -51,8 +53,7 @@ final class ConsumerRules {
     /** The time for storing the last position. */
     private static final long RELEASE_MS = 5_000;
 
-    private static final long FIRST_BACK_OFF_MS = 50;
-    private static final long LAST_BACK_OFF_MS = 2_000;
+    private static final Backoff BACK_OFF = new Backoff(50, 2_000);
     private static final long RECONNECT_MS = 1_000;
 
     /** The time after which a request without an answer is reported, unless the lease is over earlier. */
@@ -114,7 +115,7 @@ final class ConsumerRules {
     /** The time of the next read; no append is sent before its answer. */
     private long readAtMs = LONG_AGO;
 
-    private long backOffMs;
+    private int backOffs;
 
     /** Set by a read, and cleared when a subscription fails. */
     private boolean maySubscribe;
@@ -481,7 +482,7 @@ final class ConsumerRules {
             readAtMs = NEVER;
             readProblem = null;
         }
-        backOffMs = 0;
+        backOffs = 0;
         appendProblem = null;
         stored = usable(offset, message);
         storedSeenMs = world.nowMs();
@@ -608,9 +609,8 @@ final class ConsumerRules {
     }
 
     private long backOff() {
-        long waitMs = backOffMs;
-        backOffMs = Math.min(LAST_BACK_OFF_MS, Math.max(FIRST_BACK_OFF_MS, 2 * backOffMs));
-        return waitMs;
+        int earlier = backOffs++;
+        return earlier == 0 ? 0 : BACK_OFF.ms(earlier - 1);
     }
 
     private void readAgain(Failure failure, long waitMs) {

@@ -1,5 +1,7 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.internal.threads.Backoff;
+
 /**
  * A time in which the handler is unavailable. One entry at a time then probes the handler.
  *
@@ -8,8 +10,7 @@ package io.replicatedlog.client.consumer;
  */
 final class Outage {
 
-    private static final long FIRST_PROBE_MS = 250;
-    private static final long LAST_PROBE_MS = 5_000;
+    private static final Backoff PROBES = new Backoff(250, 5_000);
 
     /** Empty for no outage. */
     private String why = "";
@@ -23,7 +24,7 @@ final class Outage {
     private long successes;
 
     static long waitMs(int refusals) {
-        return Math.min(LAST_PROBE_MS, FIRST_PROBE_MS << Math.min(refusals, 16));
+        return PROBES.ms(refusals);
     }
 
     boolean isOn() {

@@ -121,7 +121,7 @@ class ConsumerSimulationTest {
                         ONE_WRITER,
                         ConsumerRules.class,
                         "position, expected,",
-                        "position, backOffMs == 0 ? expected : new Bookmark(expected.logId(), Long.MAX_VALUE),"),
+                        "position, backOffs == 0 ? expected : new Bookmark(expected.logId(), Long.MAX_VALUE),"),
                 new Mutant(
                         "take over after the own lease, not the owner's",
                         ONE_WRITER,

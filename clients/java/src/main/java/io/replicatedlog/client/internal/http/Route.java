@@ -1,5 +1,7 @@
 package io.replicatedlog.client.internal.http;
 
+import io.replicatedlog.client.internal.threads.Backoff;
+
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
@@ -15,8 +17,7 @@ import java.util.random.RandomGenerator;
  */
 public final class Route {
 
-    private static final int FIRST_BOUND_MS = 50;
-    private static final int LAST_BOUND_MS = 2_000;
+    private static final Backoff BOUNDS = new Backoff(50, 2_000);
 
     /**
      * Limits the wait that a node requests: a proxy may request an hour although other requests would reach the log.
@@ -113,7 +114,7 @@ public final class Route {
     }
 
     private void backOff(int from, long nowMs, long leastMs) {
-        long boundMs = Math.min(LAST_BOUND_MS, (long) FIRST_BOUND_MS << Math.min(failures[from], 10));
+        long boundMs = BOUNDS.ms(failures[from]);
         failures[from]++;
         notBeforeMs[from] = nowMs + Math.max(leastMs, random.nextLong(boundMs + 1));
         if (from == node) {
