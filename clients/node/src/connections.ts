@@ -31,7 +31,7 @@ export class Connections {
 
   /** The file may have an intermediate authority, as for curl. */
   constructor(caFile?: string) {
-    const ca = caFile === undefined ? undefined : readFileSync(caFile, 'utf8').replace('\uFEFF', '');
+    const ca = caFile === undefined ? undefined : new TextDecoder().decode(readFileSync(caFile));
     if (ca?.includes('BEGIN CERTIFICATE') === false) throw new TypeError(`${caFile} is no PEM file with certificates`);
     const trust = ca === undefined ? {} : { secureContext: createSecureContext({ ca, allowPartialTrustChain: true } as SecureContextOptions) };
     this.#secure = new https.Agent({ keepAlive: true, timeout: IDLE_MS, ...trust });

@@ -80,6 +80,7 @@ export class Nodes {
   #token(given = ''): string {
     const { tokenFile } = this.#options;
     const raw = tokenFile === undefined ? undefined : readFileSync(tokenFile);
+    // PowerShell saves UTF-16, and no decoder of Node chooses the encoding by the byte-order mark.
     const text = (raw?.toString(raw[0] === 0xff ? 'utf16le' : 'utf8') ?? given).trim(); // also drops a byte-order mark
     if (!(raw ? /^[!-~]+$/ : /^[!-~]*$/).test(text)) {
       throw new TypeError('The token is empty, or has a space, a line break or a character outside of ASCII');

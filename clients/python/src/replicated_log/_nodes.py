@@ -90,7 +90,7 @@ class Nodes:
         text = (self._token() if callable(self._token) else self._token) or ""
         if self._token_file is not None:
             raw = Path(self._token_file).read_bytes()
-            text = raw.decode("utf-16" if raw.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8", "replace")
+            text = raw.decode(json.detect_encoding(raw), "replace")  # PowerShell saves UTF-16
         token = text.replace("\ufeff", "").strip()
         if not re.fullmatch(r"[!-~]*" if self._token_file is None else r"[!-~]+", token):
             raise ValueError("The token is empty, or has a space, a line break or a character outside of ASCII")

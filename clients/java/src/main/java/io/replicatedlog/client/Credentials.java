@@ -1,8 +1,8 @@
 package io.replicatedlog.client;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.replicatedlog.client.internal.http.ByteOrderMarks;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,10 +36,7 @@ public final class Credentials {
 
     /** As {@link #token(Path)}, for the content of such a file. */
     public static String token(byte[] content) {
-        boolean hasUtf16Mark = content.length > 0 && (content[0] == (byte) 0xFF || content[0] == (byte) 0xFE);
-        return new String(content, hasUtf16Mark ? UTF_16 : UTF_8)
-                .replace("\uFEFF", "")
-                .strip();
+        return ByteOrderMarks.asciiText(content).strip();
     }
 
     /**
@@ -58,7 +55,7 @@ public final class Credentials {
 
     /** As {@link #trusting(Path)}, for content that was read from that file before. */
     public static SSLContext trusting(byte[] content, Path file) {
-        try (InputStream pem = new ByteArrayInputStream(content)) {
+        try (InputStream pem = new ByteArrayInputStream(ByteOrderMarks.asciiText(content).getBytes(ISO_8859_1))) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {

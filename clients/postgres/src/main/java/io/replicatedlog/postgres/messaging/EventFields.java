@@ -23,6 +23,7 @@ final class EventFields {
     private EventFields() {}
 
     static Optional<JsonObject> parse(String message) {
+        // A stored event may begin with a byte-order mark, which a parser of JSON text rejects.
         String text = message.startsWith("\uFEFF") ? message.substring(1) : message;
         return new FeedEvent.Entry("", 0, 0, 0, "", text)
                 .data()

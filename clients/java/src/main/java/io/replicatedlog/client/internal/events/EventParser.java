@@ -2,6 +2,7 @@ package io.replicatedlog.client.internal.events;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.client.internal.http.ByteOrderMarks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,8 +10,6 @@ import java.util.List;
 
 /** Parses a stream of server-sent events that arrives in parts of any size. Reads each byte once. Not thread-safe. */
 public final class EventParser {
-
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** The bytes of the incomplete line. */
     private byte[] line = new byte[512];
@@ -58,7 +57,7 @@ public final class EventParser {
         length = 0;
         if (isFirstLine) {
             isFirstLine = false;
-            return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+            return ByteOrderMarks.without(text);
         }
         return text;
     }

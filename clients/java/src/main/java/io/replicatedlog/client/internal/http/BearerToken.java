@@ -3,13 +3,9 @@ package io.replicatedlog.client.internal.http;
 import java.net.ConnectException;
 import java.net.http.HttpRequest;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** The token of one request. No message of this class, and no cause, contains any text of the token's supplier. Immutable. */
 public final class BearerToken {
-
-    /** White space and byte-order marks at either end, as in a token that was read from a file. */
-    private static final Pattern PADDING = Pattern.compile("\\A[\\s\\uFEFF]+|[\\s\\uFEFF]+\\z");
 
     /** A shorter token may occur in an answer by chance, and hiding it would change the answer's meaning. */
     private static final int MIN_HIDDEN_CHARACTERS = 16;
@@ -45,7 +41,7 @@ public final class BearerToken {
             throw new UnusableException("The supplier of the token threw "
                     + e.getClass().getName() + (stack.length == 0 ? "" : " at " + stack[0]));
         }
-        String value = supplied == null ? "" : PADDING.matcher(supplied).replaceAll("");
+        String value = supplied == null ? "" : ByteOrderMarks.without(supplied).strip();
         if (!value.chars().allMatch(character -> character > ' ' && character <= '~')) {
             throw new UnusableException(
                     "The token contains a space, a line break or a character that is not printable ASCII");
