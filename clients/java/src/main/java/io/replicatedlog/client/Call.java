@@ -1,7 +1,5 @@
 package io.replicatedlog.client;
 
-import io.replicatedlog.client.internal.threads.Backoff;
-
 import io.replicatedlog.client.UnavailableException.Reason;
 import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
@@ -11,6 +9,7 @@ import io.replicatedlog.client.internal.http.ProblemDocument;
 import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.http.Route;
 import io.replicatedlog.client.internal.http.TokenGracePeriod;
+import io.replicatedlog.client.internal.threads.Backoff;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.Optional;
@@ -189,7 +188,8 @@ final class Call {
             mayBeStored = isAppend;
         }
         NodeRequest variant = variant(next.mayForward(), mayHaveBeenStored);
-        long patienceMs = new Backoff(nodes.answerTimeoutMs(), MAX_PATIENCE * nodes.answerTimeoutMs()).ms(variant.body().length < LARGE_BYTES ? 0 : silences);
+        long patienceMs = new Backoff(nodes.answerTimeoutMs(), MAX_PATIENCE * nodes.answerTimeoutMs())
+                .ms(variant.body().length < LARGE_BYTES ? 0 : silences);
         CompletableFuture<Reply> sent = nodes.send(next.node(), variant, patienceMs);
         attempt = sent;
         if (result.isDone()) {

@@ -55,7 +55,8 @@ public final class Credentials {
 
     /** As {@link #trusting(Path)}, for content that was read from that file before. */
     public static SSLContext trusting(byte[] content, Path file) {
-        try (InputStream pem = new ByteArrayInputStream(ByteOrderMarks.asciiText(content).getBytes(ISO_8859_1))) {
+        try (InputStream pem =
+                new ByteArrayInputStream(ByteOrderMarks.asciiText(content).getBytes(ISO_8859_1))) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {

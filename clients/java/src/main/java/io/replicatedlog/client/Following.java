@@ -237,7 +237,10 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     }
 
     private static long charactersOf(List<FeedEvent> some) {
-        return some.stream().mapToLong(event -> event instanceof FeedEvent.Entry entry ? entry.message().length() : 0).sum();
+        return some.stream()
+                .mapToLong(event ->
+                        event instanceof FeedEvent.Entry entry ? entry.message().length() : 0)
+                .sum();
     }
 
     private void connect() {

@@ -90,9 +90,7 @@ class BufferingProxyTest {
         page(read("prefix=order-&from=0&"), LOG, 1, 30, 30, 7);
         page(read("from=30&"), "log-2", 1, 30, 4);
 
-        assertThat(events)
-                .containsExactly(
-                        entry(7, 1), new FeedEvent.Progress(new Bookmark(LOG, 30)));
+        assertThat(events).containsExactly(entry(7, 1), new FeedEvent.Progress(new Bookmark(LOG, 30)));
         assertThat(follower.ended()
                         .toCompletableFuture()
                         .handle((none, failure) -> failure)

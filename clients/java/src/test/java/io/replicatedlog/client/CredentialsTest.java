@@ -32,8 +32,10 @@ class CredentialsTest {
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init((KeyStore) null);
         byte[] certificate = ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
-        String pem = "-----BEGIN CERTIFICATE-----\r\n" + Base64.getMimeEncoder().encodeToString(certificate) + "\r\n-----END CERTIFICATE-----";
+        String pem = "-----BEGIN CERTIFICATE-----\r\n" + Base64.getMimeEncoder().encodeToString(certificate)
+                + "\r\n-----END CERTIFICATE-----";
 
-        assertThat(Credentials.trusting(saved(pem, charset), Path.of("ca.pem")).getProtocol()).isEqualTo("TLS");
+        assertThat(Credentials.trusting(saved(pem, charset), Path.of("ca.pem")).getProtocol())
+                .isEqualTo("TLS");
     }
 }

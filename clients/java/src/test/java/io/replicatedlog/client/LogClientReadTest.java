@@ -47,7 +47,10 @@ class LogClientReadTest {
                     "{\"entries\":[{\"offset\":7,\"epoch\":3,\"timestamp\":5,\"message\":\"é\"}],\"next\":8,\"start\":1,\"end\":9,\"committed\":9}");
         });
 
-        assertThat(client.feed().read(new Bookmark("", 7), 10, Level.LINEARIZABLE).toCompletableFuture().join())
+        assertThat(client.feed()
+                        .read(new Bookmark("", 7), 10, Level.LINEARIZABLE)
+                        .toCompletableFuture()
+                        .join())
                 .isEqualTo(new FeedPage(List.of(new Entry("", 7, 3, 5, "", "é")), new Bookmark("", 8), false, 1, 9));
     }
 
@@ -70,7 +73,8 @@ class LogClientReadTest {
                         410,
                         "{\"type\":\"urn:replicated-log:problem:trimmed\",\"detail\":\"gone\",\"start\":40}"));
 
-        assertThat(client.feed().read(new Bookmark("", 0), 10, Level.COMMITTED)
+        assertThat(client.feed()
+                        .read(new Bookmark("", 0), 10, Level.COMMITTED)
                         .handle((page, failure) -> failure)
                         .toCompletableFuture()
                         .join())

@@ -114,7 +114,9 @@ class LogStreamTest {
             HttpNode.send(exchange, 200, "{\"entries\":[" + entries + "],\"next\":50,\"start\":1,\"committed\":50}");
         });
 
-        assertThat(order.readLast().toCompletableFuture().join().entries()).map(Entry::offset).isEqualTo(last < 0 ? List.of() : List.of(last));
+        assertThat(order.readLast().toCompletableFuture().join().entries())
+                .map(Entry::offset)
+                .isEqualTo(last < 0 ? List.of() : List.of(last));
     }
 
     /** Applications test their own code in this way. */

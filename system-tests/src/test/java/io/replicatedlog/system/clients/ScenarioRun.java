@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.AtomicAppend;
+import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;

@@ -3,10 +3,10 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.Appended;
 import io.replicatedlog.client.AtomicAppend;
+import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;

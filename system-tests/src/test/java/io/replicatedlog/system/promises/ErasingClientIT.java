@@ -86,12 +86,16 @@ class ErasingClientIT {
     @Test
     void shouldFollowAStreamAfterAnEntryThatIsErased() {
         append("followed", "secret");
-        Bookmark erased = join(log.stream("followed").readLast()).entries().get(0).bookmark();
+        Bookmark erased =
+                join(log.stream("followed").readLast()).entries().get(0).bookmark();
         join(log.erase("followed", ""));
         join(log.stream("followed").readLast()); // the secondary has the erasure
 
-        try (Follower follower =
-                log.feed("followed").follow(erased, event -> { if (event instanceof FeedEvent.Entry entry) { received.add(entry.message()); } })) {
+        try (Follower follower = log.feed("followed").follow(erased, event -> {
+            if (event instanceof FeedEvent.Entry entry) {
+                received.add(entry.message());
+            }
+        })) {
             append("followed", "later");
             await().until(() -> received.contains("later"));
             assertThat(follower.ended().toCompletableFuture()).isNotDone();

@@ -1,12 +1,11 @@
 package io.replicatedlog.client.consumer;
 
-import io.replicatedlog.client.internal.threads.Backoff;
-
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import io.replicatedlog.client.consumer.Attempt.Retry;
 import io.replicatedlog.client.consumer.Attempt.State;
 import io.replicatedlog.client.consumer.StoredPosition.Failing;
+import io.replicatedlog.client.internal.threads.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

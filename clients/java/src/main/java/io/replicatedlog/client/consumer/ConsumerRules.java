@@ -1,7 +1,5 @@
 package io.replicatedlog.client.consumer;
 
-import io.replicatedlog.client.internal.threads.Backoff;
-
 import static io.replicatedlog.client.consumer.Alarm.LONG_AGO;
 import static io.replicatedlog.client.consumer.Alarm.NEVER;
 import static java.util.logging.Level.INFO;
@@ -17,6 +15,7 @@ import io.replicatedlog.client.consumer.Backlog.Trouble;
 import io.replicatedlog.client.consumer.StoredPosition.Remarks;
 import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
+import io.replicatedlog.client.internal.threads.Backoff;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

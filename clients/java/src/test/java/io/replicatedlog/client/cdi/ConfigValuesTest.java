@@ -70,7 +70,8 @@ class ConfigValuesTest {
 
     @Test
     void shouldRejectAnUnknownSettingOfTheClient() {
-        ApplicationSettings application = configured("replicatedlog.client.nodes=http://127.0.0.1:1 replicatedlog.client.timeout=5");
+        ApplicationSettings application =
+                configured("replicatedlog.client.nodes=http://127.0.0.1:1 replicatedlog.client.timeout=5");
         application.open();
 
         assertThatThrownBy(() -> ClientSettings.builder(application.all()))

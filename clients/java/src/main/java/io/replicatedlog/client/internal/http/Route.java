@@ -1,7 +1,6 @@
 package io.replicatedlog.client.internal.http;
 
 import io.replicatedlog.client.internal.threads.Backoff;
-
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
