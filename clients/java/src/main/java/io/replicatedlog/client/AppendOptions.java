@@ -89,7 +89,7 @@ public final class AppendOptions {
      * <p>An offset names no log, so this condition can also hold in a restored log. {@link #expectedEnd(Bookmark)} cannot.
      *
      * @param end the result of {@link LogClient#end} for {@link Level#LINEARIZABLE}, or one more than the offset of the
-     *     last append; for a stream, {@link Page#next} of a page of this stream
+     *     last append; for a stream, the offset of {@link FeedPage#next} in a page of this stream
      */
     public AppendOptions expectedEnd(long end) {
         return new AppendOptions(w, key, since, OptionalLong.of(requireOffset(end)), Bookmark.START);
