@@ -94,7 +94,6 @@
                 <fileset>
                   <directory>${project.build.directory}</directory>
                   <includes>
-                    <include>classes/**</include>
                     <include>commands/**</include>
                     <include>minified/**</include>
                     <include>replicated-log.war</include>

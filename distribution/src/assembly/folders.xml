@@ -50,21 +50,6 @@
       </excludes>
       <outputFileNameMapping>${artifact.artifactId}.jar</outputFileNameMapping>
     </dependencySet>
-    <!-- Users' scripts depend on these paths. They run BackupCommand with target/classes as the whole class path. -->
-    <dependencySet>
-      <outputDirectory>classes</outputDirectory>
-      <useProjectArtifact>false</useProjectArtifact>
-      <includes>
-        <include>io.replicatedlog:replicated-log-store</include>
-        <include>io.replicatedlog:replicated-log-common</include>
-      </includes>
-      <unpack>true</unpack>
-      <unpackOptions>
-        <includes>
-          <include>io/**</include>
-        </includes>
-      </unpackOptions>
-    </dependencySet>
     <dependencySet>
       <outputDirectory>.</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

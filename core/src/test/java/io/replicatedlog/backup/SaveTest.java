@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,18 +68,6 @@ class SaveTest {
     @AfterEach
     void stop() {
         server.stop(0);
-    }
-
-    @Test
-    void shouldSaveTheCommittedEntriesOfANodeThatKnowsNoLevels() throws IOException {
-        Save save = new Save(new BackupSource(node(), Optional.empty(), false), records -> {});
-        append("a", "b");
-        save.to(file);
-        append("c");
-
-        assertThat(save.to(file).end()).isEqualTo(3);
-        assertThat(requests)
-                .containsExactly("level=committed null", "null null", "from=2&level=committed null", "from=2 null");
     }
 
     @Test
@@ -178,7 +167,7 @@ class SaveTest {
         maxBytes = 160; // the header of a part and three records
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        new Save(new BackupSource(node(), Optional.of("secret"), true), records -> {}).to(out);
+        new Save(source(), records -> {}).to(out);
 
         Files.write(file, out.toByteArray());
         assertThat(BackupFile.finished(file, records -> {}))
@@ -198,7 +187,7 @@ class SaveTest {
             }
         };
 
-        new Save(new BackupSource(node(), Optional.of("secret"), true), records -> {}).to(out);
+        new Save(source(), records -> {}).to(out);
 
         assertThat(flushedAt).containsExactly(out.size() - Part.END_BYTES, out.size());
     }
@@ -292,7 +281,11 @@ class SaveTest {
     }
 
     private BackupFile.Content save() throws IOException {
-        return new Save(new BackupSource(node(), Optional.of("secret"), true), records -> {}).to(file);
+        return new Save(source(), records -> {}).to(file);
+    }
+
+    private BackupSource source() {
+        return new BackupSource(node(), Optional.of("secret"), Optional.empty(), true, Duration.ofSeconds(30));
     }
 
     private URI node() {
@@ -313,10 +306,6 @@ class SaveTest {
     private void answer(HttpExchange exchange) throws IOException {
         String query = exchange.getRequestURI().getQuery();
         requests.add(query + " " + exchange.getRequestHeaders().getFirst("Authorization"));
-        if (query != null && query.contains("level")) { // as the nodes of earlier releases
-            send(exchange, 400, "{\"detail\":\"Unknown parameter\"}");
-            return;
-        }
         long from = query == null ? log.start() : Long.parseLong(query.replace("from=", ""));
         if (from < log.start()) {
             send(exchange, 410, "{\"detail\":\"Offset " + from + " has been trimmed\",\"start\":" + log.start() + "}");

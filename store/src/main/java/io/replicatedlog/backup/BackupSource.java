@@ -1,5 +1,13 @@
 package io.replicatedlog.backup;
 
+import jakarta.json.Json;
+import jakarta.json.JsonException;
+import jakarta.json.JsonNumber;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonValue;
+import java.io.StringReader;
+import java.util.Objects;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.calls.NodeCall;
@@ -19,7 +27,7 @@ import javax.net.ssl.SSLContext;
 /**
  * The node from which a backup is fetched.
  *
- * @param url of any node
+ * @param url of any node, without a slash at its end
  * @param token for clusters that require authentication
  * @param tls empty for the authorities of Java
  * @param isConfirmed whether a majority must confirm the end; otherwise the backup has what the node knows to be committed
@@ -31,30 +39,6 @@ public record BackupSource(
     /** The places where a command takes the trusted authorities. */
     public static final String AUTHORITIES = "--cacert or REPLICATEDLOG_CACERT";
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    public BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
-        this(url, token, Optional.empty(), isConfirmed, TIMEOUT);
-    }
-
-    /**
-     * Checks what an operator has typed. No message repeats a token or a password.
-     *
-     * @param token {@code null} or blank for none
-     * @throws IllegalArgumentException if the URL or the token is invalid
-     */
-    static BackupSource of(String url, String token, boolean isConfirmed) {
-        if (url.contains("@")) {
-            throw new IllegalArgumentException("The URL must have no user name and password; put a token into TOKEN");
-        }
-        Optional<String> sent = Optional.ofNullable(token)
-                .map(text -> text.replace("\uFEFF", "").strip())
-                .filter(text -> !text.isEmpty());
-        if (sent.filter(text -> !text.matches("\\p{Graph}+")).isPresent()) {
-            throw new IllegalArgumentException("TOKEN contains a space, a line break or a character outside of ASCII");
-        }
-        return new BackupSource(URI.create(url), sent, isConfirmed);
-    }
 
     /**
      * The id of the node's present log; empty if the node does not report one.
@@ -62,19 +46,18 @@ public record BackupSource(
      * @throws IOException if the node does not answer
      */
     Optional<UUID> log() throws IOException {
-        try (NodeCall call = call("/api/v1/cluster")) {
-            return status(call) == HttpURLConnection.HTTP_OK
-                    ? member(call.text(), "logId").map(UUID::fromString)
-                    : Optional.empty();
-        }
+        return Optional.ofNullable(state().getString("logId", null)).map(UUID::fromString);
     }
 
     /** The first offset of the node's log; 0 if the node does not report it. */
     long start() throws IOException {
+        return state().get("start") instanceof JsonNumber start ? start.longValue() : 0;
+    }
+
+    /** Has no fields if the node rejects the request. */
+    private JsonObject state() throws IOException {
         try (NodeCall call = call("/api/v1/cluster")) {
-            return status(call) == HttpURLConnection.HTTP_OK
-                    ? member(call.text(), "start").map(Long::parseLong).orElse(0L)
-                    : 0;
+            return status(call) == HttpURLConnection.HTTP_OK ? json(call.text()) : JsonValue.EMPTY_JSON_OBJECT;
         }
     }
 
@@ -93,10 +76,6 @@ public record BackupSource(
             call.header(
                     LastEntry.HEADER,
                     new LastEntry(before.get().end() - 1, before.get().lastEpoch()).toString());
-        }
-        if (!isConfirmed && status(call) == HttpURLConnection.HTTP_BAD_REQUEST) {
-            call.close();
-            call = call(path); // an older node refuses the parameter, and has no other level
         }
         return body(call, before);
     }
@@ -127,8 +106,7 @@ public record BackupSource(
     }
 
     private NodeCall call(String path) throws IOException {
-        String prefix = url.getRawPath().replaceFirst("/api/v1/.*|/+$", ""); // of a proxy
-        return new NodeCall(url.resolve(prefix + path), token, tls, timeout, timeout);
+        return new NodeCall(URI.create(url + path), token, tls, timeout, timeout);
     }
 
     private int status(NodeCall call) throws IOException {
@@ -150,15 +128,14 @@ public record BackupSource(
 
     private String refusal(int status, String answer, Optional<Content> before) {
         long end = before.map(Content::end).orElse(0L);
+        JsonObject problem = json(answer);
         if (status == HttpURLConnection.HTTP_GONE && before.isPresent()) {
             return "The backup ends at offset " + end + ", but the log now starts at offset "
-                    + member(answer, "start").orElse("a later one")
+                    + Objects.toString(problem.get("start"), "a later one")
                     + ": the entries between were trimmed and are not in the backup. Keep this file, and"
                     + " save the log to a new one";
         }
-        if (member(answer, "type")
-                .filter(type -> type.endsWith(":log-replaced"))
-                .isPresent()) {
+        if (problem.getString("type", "").endsWith(":log-replaced")) {
             return reverted(end);
         }
         if (status == HttpURLConnection.HTTP_CONFLICT && before.isPresent()) {
@@ -167,21 +144,15 @@ public record BackupSource(
                     + " the primary";
         }
         return url + " refuses with status " + status + ": "
-                + member(answer, "detail").orElse(answer);
+                + problem.getString("detail", answer);
     }
 
-    /**
-     * Returns the first number or string with this name in JSON. A JSON library is not available here: scripts start
-     * {@link BackupCommand} with the server's classes as the whole class path.
-     */
-    private static Optional<String> member(String json, String name) {
-        Matcher matcher = Pattern.compile("\"" + name + "\"\\s*:\\s*(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|(\\d+))")
-                .matcher(json);
-        return matcher.find()
-                ? Optional.of(
-                        matcher.group(1) == null
-                                ? matcher.group(2)
-                                : matcher.group(1).replaceAll("\\\\(.)", "$1"))
-                : Optional.empty();
+    /** Has no fields if the text is no JSON object, such as the error page of a proxy. */
+    private static JsonObject json(String text) {
+        try (JsonReader reader = Json.createReader(new StringReader(text))) {
+            return reader.readObject();
+        } catch (JsonException e) {
+            return JsonValue.EMPTY_JSON_OBJECT;
+        }
     }
 }

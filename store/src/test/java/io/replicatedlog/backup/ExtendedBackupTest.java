@@ -219,25 +219,6 @@ class ExtendedBackupTest {
         assertThat(save(Kind.ARCHIVE, true, false)).singleElement().asString().contains("from offset 2 to before 3");
     }
 
-    @Test
-    void shouldApplyTheSameRulesForTheScriptsOfEarlierReleases() {
-        String url = node.source(true).url().toString();
-        String file = backup.toString();
-        String data = folder.resolve("data").toString();
-
-        assertThat(Stream.of(
-                                List.of("check", file),
-                                List.of("save", url, file),
-                                List.of("save", "--level=committed", url, file),
-                                List.of("check", "--level=committed", file),
-                                List.of("check", file),
-                                List.of("restore", file, data),
-                                List.of("restore", file, data))
-                        .map(line -> BackupCommand.run(line.toArray(String[]::new))))
-                .containsExactly(1, 0, 0, 2, 0, 0, 1);
-        assertThat(node.requests).containsExactly("null null", "from=3&level=committed null");
-    }
-
     @ParameterizedTest
     @CsvSource({"lost+found, true", "20260301T020000Z-7y.keep, true", ".lock, true", "identity, false"})
     void shouldBeginAnArchiveOnlyInADirectoryWithoutOtherFiles(String name, boolean isAccepted) throws IOException {

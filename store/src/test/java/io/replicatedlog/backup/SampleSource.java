@@ -1,5 +1,8 @@
 package io.replicatedlog.backup;
 
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -45,7 +48,7 @@ final class SampleSource implements AutoCloseable {
     }
 
     BackupSource source(boolean isConfirmed) {
-        return BackupSource.of("http://127.0.0.1:" + server.getAddress().getPort(), null, isConfirmed);
+        return new BackupSource(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), Optional.empty(), Optional.empty(), isConfirmed, Duration.ofSeconds(30));
     }
 
     void refuse(int refusal, String problem) {

@@ -175,7 +175,7 @@ class StreamedAnswersIT {
     @Order(Order.DEFAULT + 1)
     void shouldSendEverythingOrFail(Reason reason) throws IOException, InterruptedException {
         Download command =
-                started(Download.backupCommand("save", node.url(), "-")).awaitBegin();
+                started(Download.command("backup", "--url", node.url(), "-")).awaitBegin();
         Map<Case, Download> cases = new LinkedHashMap<>();
         Stream.concat(
                         STREAMED.stream().map(answer -> new Case(answer, USUAL)),
@@ -258,7 +258,7 @@ class StreamedAnswersIT {
 
         assertThat(result.status()).as(result.errors()).isZero();
         Path file = Files.writeString(directory.resolve("backup"), result.output(), ISO_8859_1);
-        assertThat(Download.backupCommand("check", file.toString()).finish().output())
+        assertThat(Download.command("check", file.toString()).finish().output())
                 .contains("from offset 0 to before " + ENTRIES);
         await("retention catches up")
                 .atMost(Duration.ofSeconds(20))

@@ -47,7 +47,7 @@ class WholeAnswersIT extends SharedCluster.HealedBeforeEach {
 
             assertThat(result.status()).as(result.errors()).isZero();
             Path file = Files.writeString(directory.resolve("backup"), result.output(), ISO_8859_1);
-            assertThat(Download.backupCommand("check", file.toString()).finish().output())
+            assertThat(Download.command("check", file.toString()).finish().output())
                     .contains("to before " + end);
         }
         await().atMost(Duration.ofSeconds(20))
@@ -65,8 +65,8 @@ class WholeAnswersIT extends SharedCluster.HealedBeforeEach {
         cluster.primary().freeze();
         try {
             Download.Result refused =
-                    Download.backupCommand("save", lone.url(), file).finish();
-            Download.Result rescued = Download.backupCommand("save", "--level=committed", lone.url(), file)
+                    Download.command("backup", "--url", lone.url(), file).finish();
+            Download.Result rescued = Download.command("backup", "--level=committed", "--url", lone.url(), file)
                     .finish();
 
             assertThat(refused.status()).isEqualTo(1);
