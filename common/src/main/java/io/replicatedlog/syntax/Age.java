@@ -107,14 +107,9 @@ public record Age(String text, long ms) {
         return this;
     }
 
-    /** A line about the {@link #ambiguity}, for an option that must accept minutes because a release did. */
+    /** A line about the {@link #ambiguity}, for an option that accepts minutes. */
     public Optional<String> warning(String option) {
         return ambiguity().map(advice -> option + " " + text + " means " + inWords() + ", because " + advice);
-    }
-
-    /** The same length in a unit that release 0.6.0 reads. */
-    public Age withoutWeeksAndMonths() {
-        return unit(text).matches("w|mo") ? of(duration().toDays() + "d") : this;
     }
 
     /** Like {@code 7 minutes}, or {@code forever}. */

@@ -44,10 +44,10 @@ record AgeFile(long sinceMs, Age age) {
         }
     }
 
-    /** A file that replaces the present one, also if the clock is behind. Release 0.6.0 would ignore a file with a newer unit. */
+    /** A file that replaces the present one, also if the clock is behind. */
     static AgeFile after(Optional<AgeFile> present, Age age, long nowMs) {
         long earliestMs = present.map(file -> file.sinceMs + 1_000).orElse(0L);
-        return new AgeFile(Math.max(earliestMs, nowMs / 1_000 * 1_000), age.withoutWeeksAndMonths());
+        return new AgeFile(Math.max(earliestMs, nowMs / 1_000 * 1_000), age);
     }
 
     String fileName() {

@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  * 36  int32   CRC-32C of all before
  * </pre>
  *
- * <p>A part that may have records of version 2 starts with "\x89RLC", so that releases which would misread them refuse it.
+ * <p>A part that may have records of version 2 starts with "\x89RLC", and one with version 3 with "\x89RLD".
  *
  * @param log id of the records' log
  * @param from the offset of the first record

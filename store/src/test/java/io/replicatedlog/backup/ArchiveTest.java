@@ -551,9 +551,11 @@ class ArchiveTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6mo, 184d", "2w, 14d", "7y, 7y", "forever, forever"})
-    void shouldStoreAnAgeInAUnitThatEarlierReleasesRead(String given, String stored) {
-        assertThat(AgeFile.after(Optional.empty(), Age.ofOrForever(given), 0).fileName())
-                .endsWith("-" + stored + ".keep");
+    @CsvSource({"6mo", "2w", "7y", "forever"})
+    void shouldStoreAnAgeAsItWasGiven(String given) {
+        AgeFile stored = AgeFile.after(Optional.empty(), Age.ofOrForever(given), 0);
+
+        assertThat(stored.fileName()).endsWith("-" + given + ".keep");
+        assertThat(AgeFile.parse(Path.of(stored.fileName()))).contains(stored);
     }
 }

@@ -30,14 +30,6 @@ final class DeleteConsumer extends ConsumerCommand {
         if (before.getBoolean("mirror", false)) {
             return "; its mirror keeps the position in the database, and appears again with its next report";
         }
-        String undo = "; to undo that: consumers rewind " + name;
-        String streams = before.getString("streams");
-        long position = number(before, "position");
-        if (before.containsKey("restore")) {
-            return undo + " --restore " + number(before, "restore");
-        }
-        shell.note(
-                "A primary of 0.6.0 cannot restore failed entries; their records stay in " + StreamName.FAILED + name);
-        return undo + " --streams '" + streams + "' --to " + position;
+        return "; to undo that: consumers rewind " + name + " --restore " + number(before, "restore");
     }
 }

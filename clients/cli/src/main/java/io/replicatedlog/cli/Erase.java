@@ -126,9 +126,6 @@ final class Erase implements Callable<Integer> {
         }
         boolean isAnnounced = !isDryRun && announce(calls, state.node());
         Answer answer = calls.request("POST", PATH, body(isDryRun), any -> true);
-        if (answer.type().endsWith(":not-found")) {
-            throw new CommandFailure("A node is older than 0.4.0, and cannot erase; upgrade all nodes first");
-        }
         if (AdminCalls.LOG_REPLACED.equals(answer.type())) {
             throw new CommandFailure("This is not log " + logId
                     + ", so its offsets may mean other entries. Find the message again with read --where or --contains; "
@@ -272,9 +269,7 @@ final class Erase implements Callable<Integer> {
     private void showPreview(Answer preview, boolean reachesArchives) {
         shell.ending().reached(NOTHING_ERASED);
         if (!preview.isSuccess()) {
-            throw preview.status() == 400 && preview.cause().contains("dryRun")
-                    ? new CommandFailure("A node is older than 0.5.0, and has no dry run; " + NOTHING_ERASED)
-                    : AdminCalls.failure(List.of(preview));
+            throw AdminCalls.failure(List.of(preview));
         }
         shell.show(
                 isJson

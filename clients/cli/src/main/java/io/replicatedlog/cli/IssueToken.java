@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.calls.Connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.cli.setup.TokenKey;
@@ -35,9 +36,6 @@ import picocli.CommandLine.Spec;
 final class IssueToken implements Callable<Integer> {
 
     private static final int MAX_NAME_BYTES = 256;
-
-    /** A node of a release before 0.5.0 accepts a header of 16 KiB. */
-    private static final int MAX_TOKEN_CHARS = 16_000;
 
     /** Twice the longest token that a node accepts. */
     private static final int MAX_SHOWN_BYTES = 64 * 1024;
@@ -143,8 +141,8 @@ final class IssueToken implements Callable<Integer> {
         Instant end = end();
         String id = UUID.randomUUID().toString();
         String token = new TokenKey(directory).sign(id, name, roles, end);
-        if (token.length() > MAX_TOKEN_CHARS) {
-            throw misuse("The token would be longer than " + MAX_TOKEN_CHARS + " bytes; use prefixes for its streams");
+        if (token.length() > Connection.MAX_TOKEN_CHARS) {
+            throw misuse("The token would be longer than " + Connection.MAX_TOKEN_CHARS + " bytes; use prefixes for its streams");
         }
         try (Lines out = shell.lines(false)) {
             out.write(token);

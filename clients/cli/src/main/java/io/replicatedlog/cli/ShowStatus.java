@@ -33,8 +33,6 @@ import picocli.CommandLine.Option;
                 + " no appends, or a node has diverged.")
 final class ShowStatus implements Callable<Integer> {
 
-    private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";
-
     /** What the times of a slow node measure, by its cause. */
     private static final Map<String, String> SYMPTOMS =
             Map.of("disk", "fsyncs take ", "network", "round trips take ", "process", "timers are late by ");
@@ -115,13 +113,7 @@ final class ShowStatus implements Callable<Integer> {
         if (primary.isSuccess()) {
             return primary.isOfPrimary() ? obstacle(calls, primary) : Optional.of("the primary is changing");
         }
-        if (primary.isTemporary()) {
-            return Optional.of(primary.cause());
-        }
-        // The node is of an earlier release. Such a read succeeds only with a primary that a majority follows.
-        return Optional.of(calls.get(best.node(), CONFIRMED_READ).join())
-                .filter(read -> !read.isSuccess())
-                .map(AdminCalls.Answer::cause);
+        return Optional.of(primary.cause());
     }
 
     private static boolean acceptsAppends(AdminCalls.Answer answer) {
@@ -184,7 +176,7 @@ final class ShowStatus implements Callable<Integer> {
         return states.diverged().contains(url) ? "diverged" : otherwise;
     }
 
-    /** Empty text unless the primary names the node as slow. Releases up to 0.9.0 name none. */
+    /** Empty text unless the primary names the node as slow. */
     private static String slowness(JsonObject state, String url) {
         JsonArray nodes = state.get("slowNodes") instanceof JsonArray array ? array : JsonValue.EMPTY_JSON_ARRAY;
         return nodes.getValuesAs(JsonObject.class).stream()

@@ -120,9 +120,7 @@ final class Trim implements Callable<Integer> {
         AdminCalls.Answer answer = calls.request("POST", PATH, body(before, true), any -> true);
         shell.ending().reached(NOTHING_DELETED);
         if (!answer.isSuccess()) {
-            throw answer.status() == 400 && answer.cause().contains("dryRun")
-                    ? new CommandFailure("A node is older than 0.6.0, and has no dry run; " + NOTHING_DELETED)
-                    : AdminCalls.failure(List.of(answer));
+            throw AdminCalls.failure(List.of(answer));
         }
         return answer.body();
     }
@@ -138,7 +136,7 @@ final class Trim implements Callable<Integer> {
         return "Delete " + selection + "?";
     }
 
-    /** A line for each thing to know about the entries. None if there are no entries, or if the node is older than 0.6.0. */
+    /** A line for each thing to know about the entries. None if there are no entries, or if the preview has failed. */
     private List<String> effects(AdminCalls calls, AdminCalls.Answer state, long before, JsonObject trim) {
         if (!(trim.get("entries") instanceof JsonNumber entries) || entries.longValue() == 0) {
             return List.of();
@@ -152,7 +150,7 @@ final class Trim implements Callable<Integer> {
         if (!consumers.isEmpty()) {
             lines.add("These consumers lose unread or failed entries: " + String.join(", ", consumers));
         }
-        if (!trim.getBoolean("complete", true)) {
+        if (!trim.getBoolean("complete")) {
             lines.add("The primary could not check all protected streams and consumers");
         }
         lines.add(

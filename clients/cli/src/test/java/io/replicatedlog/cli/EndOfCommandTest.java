@@ -243,7 +243,7 @@ class EndOfCommandTest {
                     "",
                     Work.OUTPUT,
                     true,
-                    "that needs nodes of release 0.6.0",
+                    "with status 404",
                     "after 0 lines",
                     "the state of the log is unknown",
                     box -> {}),

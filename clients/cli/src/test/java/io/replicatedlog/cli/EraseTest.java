@@ -195,17 +195,17 @@ class EraseTest {
     @Test
     void shouldOnlyCountInADryRun() {
         primary.on("/erase", 200, "{'messages':5,'streams':2,'copies':1,'complete':false}")
-                .on("/erase", 400, "{'detail':'dryRun is unknown'}");
+                .on("/erase", 403, "{'detail':'The token may not erase'}");
 
         assertThat(box.succeed("erase a* --dry-run"))
                 .isEqualTo(
                         "Would erase at least 5 messages of 2 streams, and 1 copy that consumers have set aside; nothing was erased\n");
-        assertThat(run("erase a* --dry-run").err()).contains("older than 0.5.0");
+        assertThat(run("erase a* --dry-run").err()).contains("may not erase");
         assertThat(sent()).hasSize(2).allMatch(body -> body.endsWith("\"dryRun\":true}"));
     }
 
     @Test
-    void shouldNameAPrimaryOfAnOlderReleaseThatProtectsNothing() {
+    void shouldNameAPrimaryThatProtectsNothing() {
         secondary.on("/cluster", 200, "{'role':'SECONDARY','url':'" + secondary.url() + "','protect':['audit-*']}");
         assertThat(box.succeed("status")).doesNotContain("lacks guards");
 

@@ -37,7 +37,7 @@ class ProgramTest {
 
     private static final String STORED = "{'offset':0,'w':1,'acks':1}";
     private static final String PRIMARY = """
-            {'role':'PRIMARY','url':'http://a','mode':'READ_WRITE','logId':'L','epoch':2,'start':0,'end':9,'committed':9,
+            {'role':'PRIMARY','url':'http://a','version':'1.2.3','mode':'READ_WRITE','logId':'L','epoch':2,'start':0,'end':9,'committed':9,
             'secondaries':[{'url':'http://b','state':'learner','health':'UNHEALTHY','acknowledged':4,'lag':5,'lastError':'refused'}]}""";
     private static final Path RECORDED = Release.WITH_STREAMS.file("data");
 
@@ -266,22 +266,14 @@ class ProgramTest {
 
     @Test
     void shouldShowTheStatusOfThePrimaryThroughASecondary() {
-        node.on("/cluster", 200, secondary("http://a", 0)).on("/cluster/primary", 200, PRIMARY);
+        node.on("/cluster", 200, secondary("http://a", 0)).on("/cluster/primary", 200, PRIMARY).on("/consumers", 200, "{'consumers':[]}");
 
         assertThat(run("status")).isEqualTo(new Result(0, """
                 NODE      ROLE     HEALTH     END  LAG  VERSION  PROBLEM
-                http://a  primary  healthy    9    -    <0.4.0
-                http://b  learner  unhealthy  4    5    <0.4.0   refused
+                http://a  primary  healthy    9    -    1.2.3
+                http://b  learner  unhealthy  4    5    -        refused
                 Log L, epoch 2: start 0, committed 9
-                Consumers are not checked: that needs nodes of release 0.6.0
                 """, ""));
-    }
-
-    @Test
-    void shouldSayThatAnEarlierReleaseCannotErase() {
-        node.on("/cluster", 200, PRIMARY).on("/erase", 404, "{'type':'urn:replicated-log:problem:not-found'}");
-
-        assertFailure(run("erase", "customer-1", "--yes"), "upgrade all nodes");
     }
 
     @Test
@@ -302,14 +294,10 @@ class ProgramTest {
     }
 
     @Test
-    void shouldTestTheMajorityAtASecondaryOfAnEarlierRelease() {
-        node.on("/cluster", 200, secondary("http://a", 0))
-                .on("/cluster/primary", 405, "{}")
-                .on("/entries", 200, "{}")
-                .on("/entries", 503, "{'detail':'No majority'}");
+    void shouldFailTheStatusIfASecondaryCannotReachThePrimary() {
+        node.on("/cluster", 200, secondary("http://a", 0)).on("/cluster/primary", 503, "{'detail':'No majority'}");
 
-        assertThat(run("status").status()).isZero();
-        assertFailure(run("status"), "No majority");
+        assertFailure(run("status"), "The log accepts no appends: No majority");
     }
 
     /** PowerShell writes UTF-16. */
@@ -387,17 +375,6 @@ class ProgramTest {
 
         assertThat(run("promote", "http://b").err()).contains("http://b has other rules", "(protect)");
         assertThat(run("promote", "http://c").err()).isEmpty();
-    }
-
-    @Test
-    void shouldSayThatANodeIsTooOldForARead() {
-        node.on("/cluster", 200, PRIMARY)
-                .on(
-                        "/entries",
-                        400,
-                        "{'type':'urn:replicated-log:problem:bad-request','detail':'Unknown parameter \\'order\\''}");
-
-        assertFailure(run("read", "--last", "2"), "(a node is older than 0.5.0)");
     }
 
     @ParameterizedTest

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The rules in {@code status} and {@code promote}. The primary names no difference, as one of 0.5.0. */
+/** The rules in {@code status} and {@code promote}. The primary itself names no difference. */
 @Timeout(60)
 class ShownRulesTest {
 

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  * 32  int32   CRC-32C of all preceding bytes
  * </pre>
  *
- * <p>Releases before 0.7.0 read and write only the first 20 bytes. The rest then fails its check, and counts as 0.
+ * <p>A release before 0.7.0 wrote only the first 20 bytes. The rest is then missing or fails its check, and counts as 0.
  */
 final class DurableMarker implements Closeable {
 

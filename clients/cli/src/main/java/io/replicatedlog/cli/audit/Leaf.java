@@ -93,7 +93,7 @@ public record Leaf(long offset, long timestamp, String messageHash, String strea
         return timestamp == other.timestamp && stream.equals(other.stream);
     }
 
-    /** The leaf that release 0.3.0 makes for the same message: it knows neither writers nor erasures. */
+    /** The leaf that release 0.3.0 sealed for the same message, with neither writers nor erasures. */
     Leaf plain() {
         return new Leaf(offset, timestamp, messageHash, stream, "", "");
     }

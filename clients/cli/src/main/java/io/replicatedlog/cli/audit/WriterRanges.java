@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * The leaves that were sealed by a program that knows writers. If such a leaf has no writer, its entry had none. Any other leaf says
- * nothing about the writer, because release 0.3.0 seals entries without it. Not thread-safe.
+ * nothing about the writer, because release 0.3.0 sealed entries without it. Not thread-safe.
  */
 final class WriterRanges {
 

@@ -31,7 +31,7 @@ public final class Connection {
     private static final int TIMEOUT_SECONDS = 30;
 
     /** A node answers a longer header with an empty 400. */
-    private static final int MAX_TOKEN_CHARS = 32_760;
+    public static final int MAX_TOKEN_CHARS = 32_760;
 
     private final Shell shell;
     private final Map<Path, byte[]> pipes = new HashMap<>();

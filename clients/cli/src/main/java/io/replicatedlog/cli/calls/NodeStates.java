@@ -82,9 +82,9 @@ public final class NodeStates {
         }
     }
 
-    /** Empty if the node has not answered. Releases before 0.4.0 do not name their version. */
+    /** Empty if the node has not answered. */
     public Optional<String> version(String url) {
-        return Optional.ofNullable(states.get(url)).map(state -> state.body().getString("version", "<0.4.0"));
+        return Optional.ofNullable(states.get(url)).map(state -> state.body().getString("version", null));
     }
 
     /** The end offset of a node's log; empty if the node has not responded. */
@@ -101,7 +101,7 @@ public final class NodeStates {
 
     /**
      * The guards that a node lacks, although another node has them; empty if the node has not answered. The primary cannot tell
-     * that: it may lack them itself, or be of a release that does not compare them.
+     * that, because it may lack them itself.
      */
     public List<String> missingGuards(String url) {
         Answer own = states.get(url);
@@ -139,7 +139,7 @@ public final class NodeStates {
                         backup -> backup.getJsonNumber("before").longValue()));
     }
 
-    /** The storage of each node that has answered and can erase, in the order of the URLs. */
+    /** The storage of each node that has answered, in the order of the URLs. */
     public Map<String, NodeStorage> storages() {
         Map<String, NodeStorage> storages = new TreeMap<>();
         states.forEach((url, state) -> NodeStorage.of(state).ifPresent(storage -> storages.put(url, storage)));

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public record NodeStorage(String url, int pendingErasures, long erasedBefore, List<String> keptFiles, String keptIn) {
 
-    /** Empty unless the answer is the state of a node that can erase. */
+    /** Empty unless the answer is the state of a node. */
     static Optional<NodeStorage> of(Answer state) {
         if (!(state.body().get("storage") instanceof JsonObject storage
                 && storage.get("erasedBefore") instanceof JsonNumber erasedBefore)) {
@@ -21,7 +21,7 @@ public record NodeStorage(String url, int pendingErasures, long erasedBefore, Li
         }
         return Optional.of(new NodeStorage(
                 state.body().getString("url", state.node()),
-                storage.getInt("pendingErasures", 0),
+                storage.getInt("pendingErasures"),
                 erasedBefore.longValue(),
                 NodeStates.texts(storage, "keptFiles"),
                 storage.getString("keptIn", "its data directory")));

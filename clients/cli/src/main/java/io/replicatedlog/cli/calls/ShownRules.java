@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rules in a node's answer to {@code GET /api/v1/cluster}. A release that does not report a guard lacks it. */
+/** The rules in a node's answer to {@code GET /api/v1/cluster}. */
 public final class ShownRules {
 
     static final List<String> GUARDS = List.of("protect", "keep", "create-log");

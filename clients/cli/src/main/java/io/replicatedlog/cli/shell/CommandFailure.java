@@ -17,9 +17,6 @@ public final class CommandFailure extends RuntimeException {
     /** Follows the cause of a refusal with status 401. */
     public static final String TOKEN_HINT = " (see --token-file)";
 
-    /** The answer of an earlier release to a read that needs this one. */
-    private static final Pattern NEW_PARAMETER = Pattern.compile("Unknown parameter \"(erased|order)\"");
-
     private static final long serialVersionUID = 1;
 
     public CommandFailure(String message) {
@@ -40,10 +37,6 @@ public final class CommandFailure extends RuntimeException {
         return failure != null
                 && (failure instanceof RefusedException refused && refused.status() == 401
                         || lacksValidToken(failure.getCause()));
-    }
-
-    static boolean needsNewerNode(Throwable failure) {
-        return NEW_PARAMETER.matcher(explain(failure)).find();
     }
 
     static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {

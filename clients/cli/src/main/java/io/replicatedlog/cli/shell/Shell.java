@@ -165,7 +165,6 @@ public record Shell(
                 .findFirst();
         return CommandFailure.explain(failure)
                 + (CommandFailure.lacksValidToken(failure) ? CommandFailure.TOKEN_HINT : "")
-                + (CommandFailure.needsNewerNode(failure) ? " (a node is older than 0.5.0)" : "")
                 + proxy.map(name -> " (" + name
                                 + " is not used; for a proxy, give Java -Dhttp.proxyHost or -Dhttps.proxyHost)")
                         .orElse("");
