@@ -1,27 +1,25 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.calls.ConnectionFault;
+import io.replicatedlog.calls.NodeCall;
+import io.replicatedlog.log.LastEntry;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonValue;
-import java.io.StringReader;
-import java.util.Objects;
-import io.replicatedlog.backup.BackupFile.Content;
-import io.replicatedlog.calls.ConnectionFault;
-import io.replicatedlog.calls.NodeCall;
-import io.replicatedlog.log.LastEntry;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -38,7 +36,6 @@ public record BackupSource(
 
     /** The places where a command takes the trusted authorities. */
     public static final String AUTHORITIES = "--cacert or REPLICATEDLOG_CACERT";
-
 
     /**
      * The id of the node's present log; empty if the node does not report one.
@@ -143,8 +140,7 @@ public record BackupSource(
                     + " does not know yet that these entries are committed. Try again later, or use the URL of"
                     + " the primary";
         }
-        return url + " refuses with status " + status + ": "
-                + problem.getString("detail", answer);
+        return url + " refuses with status " + status + ": " + problem.getString("detail", answer);
     }
 
     /** Has no fields if the text is no JSON object, such as the error page of a proxy. */

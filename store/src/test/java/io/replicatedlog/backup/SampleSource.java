@@ -1,8 +1,5 @@
 package io.replicatedlog.backup;
 
-import java.net.URI;
-import java.time.Duration;
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -13,7 +10,10 @@ import io.replicatedlog.log.RecordFormat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -48,7 +48,12 @@ final class SampleSource implements AutoCloseable {
     }
 
     BackupSource source(boolean isConfirmed) {
-        return new BackupSource(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), Optional.empty(), Optional.empty(), isConfirmed, Duration.ofSeconds(30));
+        return new BackupSource(
+                URI.create("http://127.0.0.1:" + server.getAddress().getPort()),
+                Optional.empty(),
+                Optional.empty(),
+                isConfirmed,
+                Duration.ofSeconds(30));
     }
 
     void refuse(int refusal, String problem) {

@@ -4,7 +4,6 @@ import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
-import io.replicatedlog.syntax.StreamName;
 import jakarta.json.JsonObject;
 import picocli.CommandLine.Command;
 

@@ -230,7 +230,7 @@ class InitTest {
             """)
     void shouldRefuseWithTheCause(String line, String cause) {
         box.init();
-        String many = IntStream.range(0, 100).mapToObj(i -> "--read LONG" + i).collect(Collectors.joining(" "));
+        String many = IntStream.range(0, 150).mapToObj(i -> "--read LONG" + i).collect(Collectors.joining(" "));
 
         Result result = run(line.replace("MANY", many).replace("LONG", "x".repeat(195)));
 

@@ -266,7 +266,9 @@ class ProgramTest {
 
     @Test
     void shouldShowTheStatusOfThePrimaryThroughASecondary() {
-        node.on("/cluster", 200, secondary("http://a", 0)).on("/cluster/primary", 200, PRIMARY).on("/consumers", 200, "{'consumers':[]}");
+        node.on("/cluster", 200, secondary("http://a", 0))
+                .on("/cluster/primary", 200, PRIMARY)
+                .on("/consumers", 200, "{'consumers':[]}");
 
         assertThat(run("status")).isEqualTo(new Result(0, """
                 NODE      ROLE     HEALTH     END  LAG  VERSION  PROBLEM
@@ -388,7 +390,10 @@ class ProgramTest {
                 + "These consumers lose unread or failed entries: billing, mail\n" + backup + "\n";
         String selection = "5 of 9 entries at " + node.url() + ", before offset 5";
         node.on("/cluster", 200, PRIMARY.replaceFirst("}$", ",'storage':" + storage + "}"))
-                .on("/trim", 200, "{'start':5,'entries':5,'protect':['audit-*'],'consumers':['billing','mail']}");
+                .on(
+                        "/trim",
+                        200,
+                        "{'start':5,'entries':5,'protect':['audit-*'],'consumers':['billing','mail'],'complete':true}");
 
         assertThat(run("trim", "5", "--dry-run").out())
                 .isEqualTo("Would delete " + selection + "; nothing was deleted\n" + effects);

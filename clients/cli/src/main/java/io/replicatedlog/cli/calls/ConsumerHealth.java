@@ -27,8 +27,7 @@ public final class ConsumerHealth {
         }
         AdminCalls.Answer answer = calls.get(state.node(), "/api/v1/consumers").join();
         if (!(answer.body().get("consumers") instanceof JsonArray consumers)) {
-            return List.of(
-                    NOT_CHECKED + answer.cause());
+            return List.of(NOT_CHECKED + answer.cause());
         }
         List<String> troubled = consumers.getValuesAs(JsonObject.class).stream()
                 .filter(consumer -> !NodeStates.texts(consumer, "problems").isEmpty())
