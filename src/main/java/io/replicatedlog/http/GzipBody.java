@@ -14,8 +14,8 @@ import java.util.zip.Inflater;
 
 /**
  * The content of all members of a gzip body (RFC 1952). It ends only where the body ends after a whole member; anything else
- * is an exception. {@code GZIPInputStream} cannot promise that: it takes a pause, a damaged header or a failed read after a
- * member for the end.
+ * is an exception. No library can promise that. {@code GZIPInputStream} takes a pause, a damaged header or a failed read after a
+ * member for the end. Commons Compress ignores the checksum of a header, and rejects the padding that senders add.
  *
  * <p>The body is first read by the first {@code read}, which may block. Not thread-safe.
  */
