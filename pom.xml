@@ -54,6 +54,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <httpcore5.version>5.4.3</httpcore5.version>
     <postgresql.version>42.7.15</postgresql.version>
     <picocli.version>4.7.7</picocli.version>

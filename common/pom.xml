@@ -13,12 +13,22 @@
   <artifactId>replicated-log-common</artifactId>
 
   <name>Replicated Log Common</name>
-  <description>The syntax of stream names, ages, erasures and PEM files, which the server and the PostgreSQL library share.</description>
+  <description>The syntax of stream names, ages, erasures, text encodings and PEM files, which the server and the PostgreSQL library share.</description>
 
   <properties>
     <source.folder>src</source.folder>
     <module.name>replicated.log.common</module.name>
   </properties>
+
+  <dependencies>
+    <!-- Only TextEncoding needs it, so it stays off the class path of those who use the PostgreSQL library. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>${commons-io.version}</version>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
 
   <build>
     <finalName>replicated-log-common</finalName>

@@ -90,6 +90,12 @@
       <artifactId>jackson-core</artifactId>
       <version>${jackson.version}</version>
     </dependency>
+    <!-- Reads byte-order marks, in TextEncoding. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>${commons-io.version}</version>
+    </dependency>
     <!-- Reads keys, and checks the signatures of tokens. -->
     <dependency>
       <groupId>com.nimbusds</groupId>

@@ -67,6 +67,12 @@
       <artifactId>httpcore5</artifactId>
       <version>${httpcore5.version}</version>
     </dependency>
+    <!-- Reads byte-order marks, in TextEncoding. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>${commons-io.version}</version>
+    </dependency>
     <!-- Signs tokens. -->
     <dependency>
       <groupId>com.nimbusds</groupId>

@@ -1,9 +1,8 @@
 package io.replicatedlog.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.configuration.AccessFiles;
 import io.replicatedlog.settings.ConfigurationException;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -89,7 +88,7 @@ record KeyPlace(String setting, String location) {
                 text.completeExceptionally(failure);
             } else if (answer.statusCode() == 200) {
                 try (InputStream bytes = decoded(answer, new ByteArrayInputStream(body.toByteArray()))) {
-                    text.complete(new String(bytes.readNBytes(MAX_BYTES), UTF_8));
+                    text.complete(TextEncoding.decodeLeniently(bytes.readNBytes(MAX_BYTES)));
                 } catch (IOException e) {
                     text.completeExceptionally(e);
                 }
@@ -119,7 +118,7 @@ record KeyPlace(String setting, String location) {
 
     private static String text(Path file) throws IOException {
         try (InputStream bytes = Files.newInputStream(file)) {
-            return new String(bytes.readNBytes(MAX_BYTES), UTF_8);
+            return TextEncoding.decodeLeniently(bytes.readNBytes(MAX_BYTES));
         }
     }
 

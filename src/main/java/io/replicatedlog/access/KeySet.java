@@ -10,14 +10,14 @@ import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.util.Base64;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.replicatedlog.rules.Fingerprint;
-import java.io.ByteArrayInputStream;
+import io.replicatedlog.syntax.Pem;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
-import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.RSAPrivateKeySpec;
@@ -29,8 +29,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The keys in a text: PEM, a JWK or a set of JWKs, each also in Base64. Immutable.
@@ -38,8 +36,6 @@ import java.util.regex.Pattern;
  * @param keys empty if the issuer has withdrawn all its keys
  */
 record KeySet(List<Named> keys) {
-
-    private static final Pattern PEM = Pattern.compile("-----BEGIN ([A-Z ]+)-----([^-]*)-----END \\1-----");
 
     /** The bytes of DER before the 32 bytes of such a key. */
     private static final String ED25519_PREFIX = "302a300506032b6570032100";
@@ -74,7 +70,7 @@ record KeySet(List<Named> keys) {
     }
 
     private static KeySet parse(String given, boolean isPrivate) throws IOException {
-        String text = given.replace("\uFEFF", "").strip();
+        String text = TextEncoding.withoutMarks(given).strip();
         if (text.isEmpty()) {
             throw new IOException("the file is empty");
         }
@@ -133,19 +129,14 @@ record KeySet(List<Named> keys) {
 
     private static KeySet fromPem(String text, boolean isPrivate) throws GeneralSecurityException {
         List<Named> keys = new ArrayList<>();
-        Matcher block = PEM.matcher(text);
-        while (block.find()) {
-            byte[] bytes = new Base64(block.group(2)).decode();
-            if (block.group(1).equals(isPrivate ? "PRIVATE KEY" : "PUBLIC KEY")) {
-                keys.add(new Named(Optional.empty(), fromDer(bytes, isPrivate)));
-            } else if (block.group(1).equals(isPrivate ? "RSA PRIVATE KEY" : "RSA PUBLIC KEY")) {
-                keys.add(new Named(Optional.empty(), fromPkcs1(bytes, isPrivate)));
-            } else if (block.group(1).equals("CERTIFICATE") && !isPrivate && keys.isEmpty()) {
+        for (Pem.Block block : new Pem(text).blocks()) {
+            if (block.label().equals(isPrivate ? "PRIVATE KEY" : "PUBLIC KEY")) {
+                keys.add(new Named(Optional.empty(), fromDer(block.bytes(), isPrivate)));
+            } else if (block.label().equals(isPrivate ? "RSA PRIVATE KEY" : "RSA PUBLIC KEY")) {
+                keys.add(new Named(Optional.empty(), fromPkcs1(block.bytes(), isPrivate)));
+            } else if (block.label().equals("CERTIFICATE") && !isPrivate && keys.isEmpty()) {
                 // Only the first certificate of a chain is the issuer's.
-                Key key = CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(bytes))
-                        .getPublicKey();
-                keys.add(new Named(Optional.empty(), key));
+                keys.add(new Named(Optional.empty(), block.certificate().getPublicKey()));
             }
         }
         if (keys.isEmpty()) {

@@ -313,7 +313,10 @@ public final class JsonBody {
         return text.indexOf(REPLACEMENT) < 0 ? text : decodeStrictly(json);
     }
 
-    /** The length of the byte-order mark at the start of a text, which some editors write; 0 if there is none. */
+    /**
+     * The length of the UTF-8 byte-order mark at the start of a text; 0 if there is none. This runs for every line of an append, so
+     * it avoids the stream that {@code TextEncoding} allocates.
+     */
     public static int markLength(ByteBuffer text) {
         int at = text.position();
         boolean isMarked = text.remaining() >= 3

@@ -6,6 +6,7 @@ import io.replicatedlog.configuration.AccessFiles;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.Settings;
 import io.replicatedlog.syntax.Pem;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -106,8 +107,7 @@ final class PemStores {
     private Source source(String setting, String allowed) {
         Path file = Path.of(settings.get(setting).orElseThrow(() -> new ConfigurationException(setting, "", allowed)));
         try {
-            // PEM is ASCII, so UTF-16 differs only by its zeros.
-            return new Source(setting, file, allowed, new Pem(new String(content(file), ISO_8859_1).replace("\0", "")));
+            return new Source(setting, file, allowed, new Pem(TextEncoding.decodeLeniently(content(file))));
         } catch (IOException e) {
             throw AccessFiles.unusable(setting, file, allowed, file, e);
         }

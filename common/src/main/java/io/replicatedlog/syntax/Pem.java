@@ -18,10 +18,12 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The certificates and the private key in a PEM text. Other blocks, and text between blocks, are ignored. No message has a key. */
+/**
+ * The blocks of a PEM text. Text between blocks is ignored, and no message contains a key. Java 17 parses only certificates, and
+ * Bouncy Castle would add 9 MB to the server and to every service that uses the PostgreSQL library.
+ */
 public record Pem(String text) {
 
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
@@ -34,12 +36,41 @@ public record Pem(String text) {
     private static final byte[] VERSION_0 = {0x02, 1, 0};
     private static final int LONG_LENGTH = 0x80;
 
+    /** @param label such as {@code PUBLIC KEY} */
+    public record Block(String label, String base64) {
+
+        public byte[] bytes() throws GeneralSecurityException {
+            try {
+                return Base64.getMimeDecoder().decode(base64);
+            } catch (IllegalArgumentException e) {
+                throw new GeneralSecurityException("the block " + label + " is not Base64", e);
+            }
+        }
+
+        public X509Certificate certificate() throws GeneralSecurityException {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(bytes()));
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    /** All complete blocks, in their order. */
+    public List<Block> blocks() {
+        return BLOCK.matcher(text)
+                .results()
+                .map(block -> new Block(block.group(1), block.group(2)))
+                .toList();
+    }
+
     /** At least one certificate, without repetitions. */
     public List<X509Certificate> certificates() throws GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
-        for (MatchResult block : blocks("CERTIFICATE")) {
-            found.add((X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(bytes(block))));
+        for (Block block : blocks("CERTIFICATE")) {
+            found.add(block.certificate());
         }
         if (found.isEmpty()) {
             throw new CertificateException("the file has no certificate");
@@ -49,10 +80,10 @@ public record Pem(String text) {
 
     /** The private key, in PKCS#8, PKCS#1 or SEC1; empty if it belongs to another public key. */
     public Optional<PrivateKey> keyOf(PublicKey wanted) throws GeneralSecurityException {
-        MatchResult block = blocks("(RSA |EC )?PRIVATE KEY").stream()
+        Block block = blocks("(RSA |EC )?PRIVATE KEY").stream()
                 .findFirst()
                 .orElseThrow(() -> new KeyException("the file has no private key"));
-        byte[] encoded = block.group(1).equals("PRIVATE KEY") ? bytes(block) : toPkcs8(bytes(block), wanted);
+        byte[] encoded = block.label().equals("PRIVATE KEY") ? block.bytes() : toPkcs8(block.bytes(), wanted);
         try {
             PrivateKey key =
                     KeyFactory.getInstance(wanted.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(encoded));
@@ -77,28 +108,20 @@ public record Pem(String text) {
         return signature.verify(signed);
     }
 
-    private List<MatchResult> blocks(String label) throws GeneralSecurityException {
+    private List<Block> blocks(String label) throws GeneralSecurityException {
         if (text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")) {
             throw new KeyException("the key is encrypted; decrypt it with openssl pkey");
         }
-        List<MatchResult> all = BLOCK.matcher(text).results().toList();
+        List<Block> all = blocks();
         if (all.size() != BEGIN.matcher(text).results().count()) {
             throw new GeneralSecurityException("a block has no END line; the file may be cut off");
         }
-        return all.stream().filter(block -> block.group(1).matches(label)).toList();
-    }
-
-    private static byte[] bytes(MatchResult block) throws GeneralSecurityException {
-        try {
-            return Base64.getMimeDecoder().decode(block.group(2));
-        } catch (IllegalArgumentException e) {
-            throw new GeneralSecurityException("the block " + block.group(1) + " is not Base64", e);
-        }
+        return all.stream().filter(block -> block.label().matches(label)).toList();
     }
 
     /**
      * Java reads only PKCS#8, which is a key of the older formats after the name of its algorithm. The public key begins with that
-     * name, including the curve. A library for this would add 9 MB to the server.
+     * name, including the curve.
      */
     private static byte[] toPkcs8(byte[] key, PublicKey publicKey) {
         byte[] info = publicKey.getEncoded();

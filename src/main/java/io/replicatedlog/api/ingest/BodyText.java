@@ -1,12 +1,12 @@
 package io.replicatedlog.api.ingest;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -45,18 +45,19 @@ final class BodyText {
      * @throws BadRequestProblem if the body is no text in that charset
      */
     static byte[] utf8(byte[] body, String declared, boolean keepsInvalid, LongConsumer heap) {
-        if (startsWith(body, 0x1F, 0x8B)) {
+        if (body.length > 1 && body[0] == 0x1F && body[1] == (byte) 0x8B) {
             throw refusal("The body is gzip; send it with Content-Encoding: gzip");
         }
-        int mark = JsonBody.markLength(ByteBuffer.wrap(body));
-        Charset charset = mark > 0 ? UTF_8 : charset(body, declared);
+        TextEncoding marked = TextEncoding.of(body);
+        int mark = marked.markBytes();
+        Charset charset = mark > 0 ? marked.charset() : charset(declared);
         int invalid = firstInvalid(ByteBuffer.wrap(body), charset);
         if (!charset.equals(UTF_8)) {
             if (invalid >= 0 && !keepsInvalid) {
                 throw refusal("Byte " + (invalid + 1) + " of the body is not valid " + charset.name());
             }
             heap.accept((long) COPIES * body.length);
-            return JsonBody.utf8(new String(body, charset));
+            return JsonBody.utf8(new String(body, mark, body.length - mark, charset));
         }
         if (!keepsInvalid) {
             refuseUnmarkedUtf16(body);
@@ -105,13 +106,7 @@ final class BodyText {
         }
     }
 
-    private static Charset charset(byte[] body, String declared) {
-        if (startsWith(body, 0xFF, 0xFE, 0, 0) || startsWith(body, 0, 0, 0xFE, 0xFF)) {
-            return Charset.forName("UTF-32");
-        }
-        if (startsWith(body, 0xFF, 0xFE) || startsWith(body, 0xFE, 0xFF)) {
-            return UTF_16;
-        }
+    private static Charset charset(String declared) {
         try {
             return declared == null || "us-ascii".equalsIgnoreCase(declared) ? UTF_8 : Charset.forName(declared);
         } catch (IllegalArgumentException e) {
@@ -155,12 +150,6 @@ final class BodyText {
 
     private static CharBuffer window(ByteBuffer in) {
         return CharBuffer.allocate(Math.min(in.remaining() + 2, WINDOW_CHARS));
-    }
-
-    private static boolean startsWith(byte[] body, int... bytes) {
-        int[] start = new int[Math.min(body.length, bytes.length)];
-        Arrays.setAll(start, i -> Byte.toUnsignedInt(body[i]));
-        return Arrays.equals(start, bytes);
     }
 
     private static BadRequestProblem refusal(String detail) {

@@ -1,8 +1,8 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.cli.calls.Connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.setup.TokenKey;
 import io.replicatedlog.cli.setup.TokenText;
 import io.replicatedlog.cli.shell.Lines;
@@ -10,6 +10,7 @@ import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.syntax.Age;
 import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.syntax.StreamPattern;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -124,7 +125,7 @@ final class IssueToken implements Callable<Integer> {
         }
         try (InputStream in = "-".equals(shown.toString()) ? shell.in() : Files.newInputStream(shown);
                 Lines out = shell.lines(true)) {
-            TokenText.describe(new String(in.readNBytes(MAX_SHOWN_BYTES), UTF_8), Instant.now())
+            TokenText.describe(TextEncoding.decodeLeniently(in.readNBytes(MAX_SHOWN_BYTES)), Instant.now())
                     .forEach(out::write);
         }
     }
@@ -142,7 +143,8 @@ final class IssueToken implements Callable<Integer> {
         String id = UUID.randomUUID().toString();
         String token = new TokenKey(directory).sign(id, name, roles, end);
         if (token.length() > Connection.MAX_TOKEN_CHARS) {
-            throw misuse("The token would be longer than " + Connection.MAX_TOKEN_CHARS + " bytes; use prefixes for its streams");
+            throw misuse("The token would be longer than " + Connection.MAX_TOKEN_CHARS
+                    + " bytes; use prefixes for its streams");
         }
         try (Lines out = shell.lines(false)) {
             out.write(token);

@@ -2,6 +2,7 @@ package io.replicatedlog.cli.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.syntax.TextEncoding;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -11,8 +12,6 @@ public final class MessageFile {
 
     /** The largest message that a node can accept, and room for what an editor adds. */
     private static final int MAX_BYTES = 33 * 1024 * 1024;
-
-    private static final byte[] MARK = "\uFEFF".getBytes(UTF_8);
 
     private MessageFile() {}
 
@@ -35,13 +34,13 @@ public final class MessageFile {
             return false;
         }
         byte[] plain =
-                SavedText.plain(new String(bytes, SavedText.charset(bytes))).getBytes(UTF_8);
+                TextEncoding.decodeLeniently(bytes).replaceAll("\r\n?", "\n").getBytes(UTF_8);
         throw new EvidenceException(file + " is not the message that was sealed as entry " + leaf.offset()
                 + (hasMessage(plain, leaf) ? ": save it as UTF-8, with LF in place of CRLF" : ""));
     }
 
     private static boolean hasMessage(byte[] bytes, Leaf leaf) {
-        int markBytes = isAt(bytes, 0, MARK) ? MARK.length : 0;
+        int markBytes = TextEncoding.of(bytes).utf8MarkBytes();
         return Stream.of("", "\n", "\r\n")
                 .map(lineEnd -> lineEnd.getBytes(UTF_8))
                 .filter(lineEnd -> isAt(bytes, bytes.length - lineEnd.length, lineEnd))

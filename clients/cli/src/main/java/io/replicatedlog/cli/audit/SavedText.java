@@ -1,14 +1,10 @@
 package io.replicatedlog.cli.audit;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -25,11 +21,12 @@ final class SavedText {
 
     /** The text with LF as line end, and without a byte-order mark or white space around it and after its lines. */
     static String read(Path file) {
-        byte[] bytes = bytes(file, MAX_BYTES);
         try {
-            String text =
-                    charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return plain(text).strip().lines().map(String::stripTrailing).collect(Collectors.joining("\n"));
+            return TextEncoding.decode(bytes(file, MAX_BYTES))
+                    .strip()
+                    .lines()
+                    .map(String::stripTrailing)
+                    .collect(Collectors.joining("\n"));
         } catch (CharacterCodingException e) {
             throw new EvidenceException(file + " is cut off, or is not saved as UTF-8");
         }
@@ -45,17 +42,6 @@ final class SavedText {
         } catch (IOException e) {
             throw new UncheckedIOException(FileSteps.named(file, e));
         }
-    }
-
-    /** UTF-16 after its byte-order mark; otherwise UTF-8. */
-    static Charset charset(byte[] bytes) {
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        return mark == 0xFEFF || mark == 0xFFFE ? UTF_16 : UTF_8;
-    }
-
-    /** Removes a byte-order mark, and makes each line end an LF. */
-    static String plain(String text) {
-        return text.replaceFirst("^\uFEFF+", "").replaceAll("\r\n?", "\n");
     }
 
     static String base64(byte[] bytes) {

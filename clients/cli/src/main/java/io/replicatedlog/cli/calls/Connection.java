@@ -6,6 +6,7 @@ import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.Credentials;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -123,7 +124,7 @@ public final class Connection {
     }
 
     private static String token(String text) {
-        String token = text.replace("\uFEFF", "").strip();
+        String token = TextEncoding.withoutMarks(text).strip();
         if (!token.matches("\\p{Graph}+")) {
             throw new CommandFailure(
                     "The token is empty, or contains a space, a line break or a character outside of ASCII");

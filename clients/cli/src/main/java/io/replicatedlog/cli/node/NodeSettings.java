@@ -1,12 +1,9 @@
 package io.replicatedlog.cli.node;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.backup.Backups;
 import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,14 +102,8 @@ public final class NodeSettings {
 
     /** Reads a file that an operator edits: UTF-8, or UTF-16 with a byte-order mark. */
     public static String text(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        boolean hasUtf16Mark = bytes.length > 0 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
         try {
-            return (hasUtf16Mark ? UTF_16 : UTF_8)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString()
-                    .replace("\uFEFF", "");
+            return TextEncoding.decode(Files.readAllBytes(file));
         } catch (CharacterCodingException e) {
             throw new IOException(file + " is not in UTF-8", e);
         }

@@ -72,10 +72,9 @@ final class Authority {
         return new Authority(sign(draft, keys.getPrivate()), keys.getPrivate());
     }
 
-    static Authority read(Path directory) throws IOException, GeneralSecurityException {
+    static Authority read(Path directory) throws IOException {
         return new Authority(
-                PemText.read(directory.resolve(CERTIFICATE), X509CertificateHolder.class),
-                PemText.readKey(directory.resolve(KEY)));
+                PemText.readCertificate(directory.resolve(CERTIFICATE)), PemText.readKey(directory.resolve(KEY)));
     }
 
     Map<String, String> files() throws IOException {
@@ -93,7 +92,7 @@ final class Authority {
 
     /** A certificate with the key and the names of an earlier one, and more hosts. */
     String renew(Path earlier, List<String> hosts) throws IOException, GeneralSecurityException {
-        X509CertificateHolder old = PemText.read(earlier, X509CertificateHolder.class);
+        X509CertificateHolder old = PemText.readCertificate(earlier);
         if (!old.getIssuer().equals(certificate.getSubject())) {
             throw new IOException(earlier + " is of another authority; nothing was changed");
         }

@@ -1,9 +1,8 @@
 package io.replicatedlog.cli.setup;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.replicatedlog.syntax.Pem;
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +13,8 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Objects;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 
@@ -40,20 +38,28 @@ final class PemText {
         return text.toString();
     }
 
-    static PrivateKey readKey(Path file) throws IOException, GeneralSecurityException {
-        return KeyFactory.getInstance("EC")
-                .generatePrivate(
-                        new PKCS8EncodedKeySpec(read(file, PrivateKeyInfo.class).getEncoded()));
+    static PrivateKey readKey(Path file) throws IOException {
+        return read(
+                file, block -> KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(block.bytes())));
     }
 
-    static <T> T read(Path file, Class<T> type) throws IOException {
+    static X509CertificateHolder readCertificate(Path file) throws IOException {
+        return read(file, block -> new JcaX509CertificateHolder(block.certificate()));
+    }
+
+    private interface Content<T> {
+        T of(Pem.Block block) throws GeneralSecurityException;
+    }
+
+    /** Reads the first block. */
+    private static <T> T read(Path file, Content<T> content) throws IOException {
         if (Files.notExists(file)) {
             throw new IOException(file + " does not exist; name the directory that init has made");
         }
-        String text = Files.readString(file, ISO_8859_1);
-        try (PEMParser parser = new PEMParser(new StringReader(text))) {
-            return type.cast(Objects.requireNonNull(parser.readObject()));
-        } catch (IOException | RuntimeException e) {
+        Pem pem = new Pem(TextEncoding.decodeLeniently(Files.readAllBytes(file)));
+        try {
+            return content.of(pem.blocks().stream().findFirst().orElseThrow(GeneralSecurityException::new));
+        } catch (GeneralSecurityException e) {
             throw new IOException(file + " is damaged, or init has not made it", e);
         }
     }

@@ -25,7 +25,7 @@ public final class TokenKey {
     private final PrivateKey key;
 
     /** @param directory of {@code init} */
-    public TokenKey(Path directory) throws IOException, GeneralSecurityException {
+    public TokenKey(Path directory) throws IOException {
         key = PemText.readKey(directory.resolve(FILE));
     }
 

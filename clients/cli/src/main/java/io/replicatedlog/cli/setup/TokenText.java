@@ -22,7 +22,7 @@ public final class TokenText {
 
     /** @param text may have {@code Bearer} before the token, and line ends in it */
     public static List<String> describe(String text, Instant now) {
-        JWTClaimsSet claims = claims(text.replaceFirst("(?is)^.*Bearer\\s", "").replaceAll("[\\s\uFEFF\"']", ""));
+        JWTClaimsSet claims = claims(text.replaceFirst("(?is)^.*Bearer\\s", "").replaceAll("[\\s\"']", ""));
         Object groups = claims.getClaim("groups");
         String roles = (groups instanceof Collection<?> list ? list.stream() : Stream.ofNullable(groups))
                 .map(String::valueOf)

@@ -2,19 +2,21 @@ package io.replicatedlog.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.syntax.TextEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** Reads lines of UTF-8 with bounded memory. Ignores a byte-order mark at the start, and a CR at the end of a line. */
 public final class InputLines {
 
-    private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(UTF_8);
+    /** A byte-order mark and a CR, which do not count towards the length of a line. */
+    private static final int MAX_IGNORED_BYTES = 4;
+
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private final InputStream in;
@@ -41,10 +43,7 @@ public final class InputLines {
         number++;
         hasEnd = gather();
         byte[] bytes = line.toByteArray();
-        int mark = BYTE_ORDER_MARK.length;
-        int from = number == 1 && bytes.length >= mark && Arrays.equals(bytes, 0, mark, BYTE_ORDER_MARK, 0, mark)
-                ? mark
-                : 0;
+        int from = number == 1 ? TextEncoding.of(bytes).utf8MarkBytes() : 0;
         if (!hasEnd && bytes.length == from) {
             return null;
         }
@@ -70,7 +69,7 @@ public final class InputLines {
 
     /** The beginning of the line that {@link #next} has refused for its length. */
     public Optional<String> tooLongLine() {
-        return isTooLong ? Optional.of(line.toString(UTF_8).replaceFirst("^\uFEFF", "")) : Optional.empty();
+        return isTooLong ? Optional.of(TextEncoding.decodeLeniently(line.toByteArray())) : Optional.empty();
     }
 
     /** Collects the bytes of the next line, and returns whether a line feed follows them. */
@@ -82,7 +81,7 @@ public final class InputLines {
                 position++;
             }
             line.write(buffer, start, position - start);
-            if (line.size() - BYTE_ORDER_MARK.length - 1 > maxBytes) {
+            if (line.size() - MAX_IGNORED_BYTES > maxBytes) {
                 throw tooLong();
             }
             if (position < end) {
