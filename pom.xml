@@ -376,17 +376,6 @@
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <!-- Deprecated methods must keep working, so tests call them. -->
-              <compilerArgs combine.children="append">
-                <arg>-Xlint:-deprecation</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
 
       <!-- `mvn spotless:apply` formats, and the profile "lint" checks. -->

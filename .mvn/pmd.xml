@@ -41,15 +41,14 @@
     io/replicatedlog/api/peer/( ReplicateRequest | ReplicateRequestTest | ReplicateResource | ReplicationBlock ) |
     io/replicatedlog/api/read/( BackupResource | EntriesResource | EventStream | EventStreamTest | EventStreams | MessagesResource |
       ReadParameters | StreamsResource ) |
-    io/replicatedlog/backup/( BackupCommand | BackupFile | BackupReader | BackupSource | BackupTest | DamagedBackupException | FileTail |
+    io/replicatedlog/backup/( BackupFile | BackupReader | BackupSource | BackupTest | DamagedBackupException | FileTail |
       LaterPart | Part | ProgressLines | ProgressLinesTest | Restore | RetentionWarning | RetentionWarningTest | Save | SaveTest ) |
     io/replicatedlog/checker/( Checker | CheckerTest | History ) |
     io/replicatedlog/client/( AppendOptions | AppendOptionsTest | AppendPermits | Appended | Appender | AppenderEndTest | AppenderFixture |
-      AppenderLimitsTest | AppenderStreamsTest | AppenderTest | AppendsThroughFaultsTest | Call | CallTest | CallbacksTest | Delivered |
-      DeliveredEntries | DeliveredEntriesTest | DeliveredStreamEntries | DeliveredStreamEntriesTest | EventParserTest | Follower |
+      AppenderLimitsTest | AppenderStreamsTest | AppenderTest | AppendsThroughFaultsTest | Call | CallTest | CallbacksTest |       EventParserTest | Follower |
       Following | FollowingTest | HandlerSubscriber | HttpNode | JsonProviderTest | Level | LogClient | LogClientAppendTest |
-      LogClientBuilder | LogClientReadTest | LogClientTest | LogEvent | LogException | LogReader | LogReplacedException | LogStream |
-      LogStreamTest | LogWriter | MessageBatch | MessageJsonTest | OutcomeUnknownException | Page | Position | PositionTest |
+      LogClientBuilder | LogClientReadTest | LogClientTest | LogException | LogReader | LogReplacedException | LogStream |
+      LogStreamTest | LogWriter | MessageBatch | MessageJsonTest | OutcomeUnknownException | Position | PositionTest |
       ReactiveStreamsTest | RefusedException | ReplyJson | RouteTest | ScriptedNodes | UnavailableException | VirtualTime | WriteConcern ) |
     io/replicatedlog/client/cdi/( ApplicationExecutor | LogClientProducer | LogReadiness ) |
     io/replicatedlog/client/internal/events/( EventConnection | EventParser ) |
