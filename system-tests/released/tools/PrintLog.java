@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Prints every entry of a data directory, as the release reads it. Run by ./record with the classes of that release. */
+/** Prints every entry of a data directory, as the release reads it. Run by ./record with the jar of that release. */
 public class PrintLog {
     public static void main(String[] arguments) throws Exception {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);

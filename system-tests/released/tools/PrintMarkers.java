@@ -4,7 +4,7 @@ import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Prints the files "durable" and "diverged". Run by ./record with the classes of the release: java PrintMarkers.java DIRECTORY */
+/** Prints the files "durable" and "diverged". Run by ./record with the jar of the release: java PrintMarkers.java DIRECTORY */
 public class PrintMarkers {
     public static void main(String[] arguments) throws IOException {
         DirectoryDisk disk = new DirectoryDisk(Path.of(arguments[0]));
