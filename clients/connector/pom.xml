@@ -99,4 +99,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- ./cluster runs no tests, and so builds no fixtures. -->
+    <profile>
+      <id>test-modules</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-test-fixtures</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,8 +1,8 @@
--- Lists the tables, views, columns, functions and triggers of the schema "public", one fact a line.
+-- Lists the tables, views, columns and functions of the schema "public", one fact a line. Only triggers call the functions that it omits.
 WITH relations AS (
     SELECT oid, relname, relkind FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'v')
 ), functions AS (
-    SELECT * FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+    SELECT * FROM pg_proc WHERE pronamespace = 'public'::regnamespace AND prorettype <> 'trigger'::regtype
 ), facts (line) AS (
     SELECT format('%s %s', CASE relkind WHEN 'r' THEN 'table' ELSE 'view' END, relname) FROM relations
     UNION ALL
@@ -16,8 +16,5 @@ WITH relations AS (
     UNION ALL
     SELECT format('function %s accepts %s arguments', proname, number)
     FROM functions, generate_series(pronargs::integer - pronargdefaults, pronargs) AS number
-    UNION ALL
-    SELECT format('trigger %s.%s', relname, tgname)
-    FROM relations JOIN pg_trigger ON tgrelid = relations.oid WHERE NOT tgisinternal
 )
 SELECT line FROM facts ORDER BY line COLLATE "C"

@@ -21,20 +21,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** This release makes the calls of a recorded channel, and reads and writes its frames ({@code system-tests/released/README.md}). */
-@ParameterizedClass
-@EnumSource(value = Release.class, from = "WITH_PACKAGES")
+/** This release makes the calls of the last release's channel, and reads and writes its frames ({@code system-tests/released/README.md}). */
 class RecordedChannelTest {
 
-    private final Release release;
     private final List<String> lines;
 
-    RecordedChannelTest(Release release) throws IOException {
-        this.release = release;
-        lines = Files.readAllLines(release.file("channel.txt"));
+    RecordedChannelTest() throws IOException {
+        lines = Files.readAllLines(Release.last().file("channel.txt"));
     }
 
     @Test
@@ -85,7 +79,7 @@ class RecordedChannelTest {
             Batch batch = Batch.decode(content(batches.get(index)));
             Acknowledgement answer = Frames.acknowledgement(content(answers.get(index)));
 
-            assertThat(answer.end()).isBetween(batch.records().end(), new RecordedData(release).end());
+            assertThat(answer.end()).isBetween(batch.records().end(), new RecordedData(Release.last()).end());
             assertThat(answer.node().version()).as("a random id").isEqualTo(4);
             assertThat(answer.node()).isNotEqualTo(batch.node());
             batch.members()

@@ -22,16 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * HTTP clients of the last release, including nodes, still find every path, parameter, member, status and type of problem.
+ * HTTP clients of the last release still find every path, parameter, member, status and type of problem.
  * {@code OpenApiTest} compares the description that this test reads with the resources.
  */
 @Tag("slow")
 class HttpApiTest {
 
     private static final String PROBLEM = "#/components/responses/problem";
-
-    /** Releases called this path only on themselves, in their first minute. It answers 404, as it did after that minute. */
-    private static final String WARM_UP = "POST /api/v1/internal/warm-up";
 
     private final Map<String, Object> document = read();
     private final List<String> lines = new ArrayList<>();
@@ -47,10 +44,10 @@ class HttpApiTest {
             lines.add(type.uri() + " has status " + type.status());
         }
 
-        ReleasedList.assertStillThere("http-api.txt", lines);
+        ReleasedList.assertStillThere("http-api.txt", lines, HttpApiTest::isShown);
     }
 
-    /** Includes the resources that the description omits: the testing API, and binary formats between nodes. */
+    /** Includes the resources that the description omits, such as the testing API. */
     @Test
     void shouldStillHaveEveryResource() {
         List<String> resources = new ClassFileImporter()
@@ -61,9 +58,12 @@ class HttpApiTest {
                                 Stream.of(resource.getDeclaredMethods()).flatMap(method -> describe(resource, method)))
                         .toList();
 
-        ReleasedList.assertStillThere(
-                "http-resources.txt",
-                Stream.concat(resources.stream(), Stream.of(WARM_UP)).toList());
+        ReleasedList.assertStillThere("http-resources.txt", resources, HttpApiTest::isShown);
+    }
+
+    /** A line is about the common form of problems, one type of problem, or an operation with its path. */
+    private static boolean isShown(String line) {
+        return line.startsWith("problem") || Manual.shows(line.split(" ")[line.startsWith("urn:") ? 0 : 1]);
     }
 
     private static Stream<String> describe(Class<?> resource, Method method) {

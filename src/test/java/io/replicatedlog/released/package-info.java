@@ -1,2 +1,2 @@
-/** Programs, settings, data and nodes of every release keep working: {@code system-tests/released/README.md} says what is compared. */
+/** Programs that follow the manual of the last release keep working: {@code system-tests/released/README.md} says what is compared. */
 package io.replicatedlog.released;

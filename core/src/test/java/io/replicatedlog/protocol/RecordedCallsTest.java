@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The compatibility of the calls between nodes with every release, whose calls were recorded
+ * The compatibility of the calls between nodes with the last release, whose calls were recorded
  * ({@code system-tests/released/README.md}). During a rolling upgrade, nodes of both releases call each other: this release
  * must read the recorded calls, and write the same ones.
  */
@@ -45,14 +44,13 @@ class RecordedCallsTest {
      * @param operation method and path
      * @param query the query string; empty for none
      */
-    private record Call(Release release, String operation, String query, byte[] request, int status, byte[] answer) {
+    private record Call(String operation, String query, byte[] request, int status, byte[] answer) {
 
-        static Call parse(Release release, String text) {
+        static Call parse(String text) {
             String[] lines = text.split("\n");
             String[] sent = lines[0].split(" ");
             String[] url = sent[2].split("\\?", 2);
             return new Call(
-                    release,
                     sent[1] + " " + url[0],
                     url.length == 1 ? "" : url[1],
                     body(lines[1]),
@@ -79,19 +77,15 @@ class RecordedCallsTest {
 
         @Override
         public String toString() {
-            return release + " " + operation + " " + status;
+            return operation + " " + status;
         }
     }
 
     private static List<Call> calls() throws IOException {
-        List<Call> calls = new ArrayList<>();
-        for (Release release : Release.values()) {
-            Stream.of(Files.readString(release.file("calls.txt")).split("\n\n"))
-                    .map(text -> Call.parse(release, text))
-                    .filter(call -> !FORWARDED.contains(call.operation()))
-                    .forEach(calls::add);
-        }
-        return calls;
+        return Stream.of(Files.readString(Release.last().file("calls.txt")).split("\n\n"))
+                .map(Call::parse)
+                .filter(call -> !FORWARDED.contains(call.operation()))
+                .toList();
     }
 
     private static Stream<Call> accepted() throws IOException {

@@ -18,22 +18,17 @@ class JavaApiTest {
 
     @Test
     void shouldStillHaveEveryPublicClassAndMember() {
-        ReleasedList.assertStillThere("java-api.txt", api(CLIENT));
+        ReleasedList.assertStillThere("java-api.txt", api(CLIENT), Manual::showsPackagesOf);
     }
 
     @Test
     void shouldStillHaveTheExtensionForJUnit() {
-        ReleasedList.assertStillThereSince(Release.WITH_PACKAGES, "junit-api.txt", api(ROOT + "junit"));
-    }
-
-    @Test
-    void shouldStillHaveTheJobsForPostgres() {
-        ReleasedList.assertStillThereSince(Release.WITH_FRAMEWORKS, "postgres-api.txt", api(ROOT + "postgres.service"));
+        ReleasedList.assertStillThere("junit-api.txt", api(ROOT + "junit"), Manual::showsPackagesOf);
     }
 
     @Test
     void shouldStillHaveTheInboxAndTheTypedOutbox() {
-        ReleasedList.assertStillThereSince(Release.WITH_INBOX, "inbox-api.txt", api(ROOT + "postgres.messaging"));
+        ReleasedList.assertStillThere("inbox-api.txt", api(ROOT + "postgres.messaging"), Manual::showsPackagesOf);
     }
 
     private static List<String> api(String root) {

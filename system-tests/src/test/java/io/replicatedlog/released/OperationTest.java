@@ -2,7 +2,6 @@ package io.replicatedlog.released;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.replicatedlog.cli.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +64,13 @@ class OperationTest {
                     .forEach(option -> commands.add("./lab bench -D" + option));
         }
 
-        ReleasedList.assertStillThere("commands.txt", commands);
+        ReleasedList.assertStillThere("commands.txt", commands, OperationTest::isCommandShown);
+    }
+
+    private static boolean isCommandShown(String line) {
+        String[] words = line.split(" ");
+        return Manual.shows(words[0] + " " + words[1])
+                && Stream.of(words).filter(word -> word.startsWith("-D")).allMatch(Manual::shows);
     }
 
     /** Every prefix of a command, because a command may get more arguments at its end. */
@@ -86,15 +91,17 @@ class OperationTest {
                         line.replaceAll("--from=\\S+|\\S+ (?=\\S+$)", "")) // the source path belongs to another image
                 .flatMap(line -> found(PATH, line))
                 .forEach(lines::add);
-        if (lines.contains("/opt/replicated-log/io/")) {
-            lines.add("/opt/replicated-log/" + Main.class.getPackageName().replace('.', '/') + "/");
-        }
         found(INSTRUCTION, file).flatMap(OperationTest::instruction).forEach(lines::add);
         try (Stream<Path> programs = Files.list(Path.of("distribution/container"))) {
             programs.forEach(program -> lines.add("/usr/local/bin/" + program.getFileName()));
         }
 
-        ReleasedList.assertStillThere("image.txt", lines);
+        ReleasedList.assertStillThere("image.txt", lines, line -> Manual.shows(nameInTheImage(line)));
+    }
+
+    /** The path, program, variable, port or user of a line. */
+    private static String nameInTheImage(String line) {
+        return line.replaceFirst("^([A-Z]+ (\\[\")?|/usr/local/bin/(?=.))", "").replaceFirst("[=\"].*", "");
     }
 
     /** Splits {@code ENV} and {@code EXPOSE}, which have several items in a line; the default of an {@code ARG} may change. */
@@ -120,7 +127,12 @@ class OperationTest {
             }
         }
 
-        ReleasedList.assertStillThere("manifests.txt", names);
+        ReleasedList.assertStillThere("manifests.txt", names, line -> Manual.shows(nameInTheManifests(line)));
+    }
+
+    /** The value at the end of a line, or a folder as {@code kube/README.md} names it. */
+    private static String nameInTheManifests(String line) {
+        return line.replaceFirst("^(.* |kube/)", "");
     }
 
     private static String title(Path file, Object manifest) {
@@ -155,7 +167,7 @@ class OperationTest {
             found(LABEL, metric.group(2)).forEach(label -> metrics.add(metric.group(1) + " by " + label));
         });
 
-        ReleasedList.assertStillThere("metrics.txt", metrics);
+        ReleasedList.assertStillThere("metrics.txt", metrics, line -> Manual.shows(line.split(" ")[0]));
     }
 
     private static Stream<String> found(Pattern pattern, String text) {

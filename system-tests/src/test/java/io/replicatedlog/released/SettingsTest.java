@@ -19,7 +19,6 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +28,7 @@ import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.junit.jupiter.api.Test;
 
-/** Every property and variable of the last release is still read; {@code NodeConfigReaderTest} checks the allowed values. */
+/** Every property and variable in the manual of the last release is still read; {@code NodeConfigReaderTest} checks the allowed values. */
 class SettingsTest {
 
     /** Settings that make the application read additional properties. */
@@ -60,7 +59,7 @@ class SettingsTest {
                 found(OF_THE_SERVER, Stream.of(Path.of("src/main/liberty/config/server.xml")));
         withThoseOfTheServer.addAll(propertiesOfANode());
 
-        ReleasedList.assertStillThere("node-properties.txt", withThoseOfTheServer);
+        ReleasedList.assertStillThere("node-properties.txt", withThoseOfTheServer, Manual::showsSetting);
     }
 
     private static Set<String> propertiesOfANode() {
@@ -74,7 +73,6 @@ class SettingsTest {
                     1 << 30,
                     type -> configuration.containsKey("TLS") && type.contains(".ssl."));
             reader.read();
-            reader.obsolete();
         }
         return read;
     }
@@ -87,7 +85,7 @@ class SettingsTest {
         call(producer, PostConstruct.class);
         call(producer, PreDestroy.class);
 
-        ReleasedList.assertStillThere("client-properties.txt", read);
+        ReleasedList.assertStillThere("client-properties.txt", read, SettingsTest::isShownForServices);
     }
 
     /** The recorded service of {@code ReleasedServiceIT} checks that the Spring starter accepts these settings too. */
@@ -118,7 +116,12 @@ class SettingsTest {
                         List.of())
                 .group("consumer.billing"));
 
-        ReleasedList.assertStillThereSince(Release.WITH_FRAMEWORKS, "service-properties.txt", read);
+        ReleasedList.assertStillThere("service-properties.txt", read, SettingsTest::isShownForServices);
+    }
+
+    /** The manual leaves out the prefix that several of these settings share. */
+    private static boolean isShownForServices(String property) {
+        return Manual.shows(property.substring(property.lastIndexOf('.') + 1));
     }
 
     /** Gives a bean a configuration that notes each name that is read. */
@@ -154,7 +157,9 @@ class SettingsTest {
     @Test
     void shouldStillHaveEveryVariableOfTheServer() throws IOException {
         ReleasedList.assertStillThere(
-                "server-variables.txt", found(OF_THE_SERVER, files(Path.of("src/main/liberty/config"))));
+                "server-variables.txt",
+                found(OF_THE_SERVER, files(Path.of("src/main/liberty/config"))),
+                Manual::showsSetting);
     }
 
     @Test
@@ -169,10 +174,9 @@ class SettingsTest {
         Set<String> variables = found(OF_A_SCRIPT, scripts);
         variables.removeAll(OF_BASH);
         // The scripts pass their environment on to the node.
-        propertiesOfANode()
-                .forEach(name -> variables.add(name.toUpperCase(Locale.ROOT).replaceAll("\\W", "_")));
+        propertiesOfANode().forEach(name -> variables.add(Manual.variable(name)));
 
-        ReleasedList.assertStillThere("script-variables.txt", variables);
+        ReleasedList.assertStillThere("script-variables.txt", variables, Manual::shows);
     }
 
     private static Stream<Path> files(Path folder) throws IOException {

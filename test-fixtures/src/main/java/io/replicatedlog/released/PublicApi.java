@@ -20,9 +20,6 @@ public final class PublicApi {
 
     private static final String ROOT = "io.replicatedlog.";
 
-    /** The list of a release must not promise these packages. */
-    private static final String NOT_EXPORTED = ROOT + "client.internal";
-
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 
     private PublicApi() {}
@@ -30,7 +27,7 @@ public final class PublicApi {
     /** @param loader finds the classes and their dependencies */
     public static List<String> of(JavaClasses classes, ClassLoader loader) {
         return classes.stream()
-                .filter(type -> !type.getPackageName().startsWith(NOT_EXPORTED))
+                .filter(type -> Manual.showsPackagesOf(type.getName()))
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                 .map(type -> load(type.getName(), loader))
                 .filter(PublicApi::isVisible)

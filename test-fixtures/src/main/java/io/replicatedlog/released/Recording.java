@@ -18,7 +18,7 @@ final class Recording {
     private static final Set<String> PACKED = Set.of("audit", "data", "init");
 
     /** Tests run in the project's root, or in the folder of their module. */
-    private static final Path ROOT = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+    static final Path ROOT = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
             .filter(folder -> Files.isDirectory(folder.resolve(FOLDER)))
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("No folder above the working directory contains " + FOLDER));

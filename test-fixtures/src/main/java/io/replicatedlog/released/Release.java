@@ -3,25 +3,31 @@ package io.replicatedlog.released;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The releases that are recorded in {@code system-tests/released}, oldest first. */
+/**
+ * The releases that are recorded in {@code system-tests/released}, oldest first. Each has its stored data there, but only the
+ * {@linkplain #last last one} has programs, lists and calls.
+ */
 public enum Release {
-    BEFORE_STREAMS("197f5b3"),
-    WITH_STREAMS("67b963b"),
-    WITH_CONSUMERS("0b6fb25"),
-    WITH_ERASURES("2b20664"),
-    WITH_PACKAGES("baf8c3c"),
-    WITH_TABLES("f84037f"),
-    WITH_FRAMEWORKS("6a71028"),
-    WITH_INBOX("b529668"),
-    WITH_FORMER_IDS("6fa5578");
+    BEFORE_STREAMS("197f5b3", "0.1.0"),
+    WITH_STREAMS("67b963b", "0.2.0"),
+    WITH_CONSUMERS("0b6fb25", "0.3.0"),
+    WITH_ERASURES("2b20664", "0.4.0"),
+    WITH_PACKAGES("baf8c3c", "0.5.0"),
+    WITH_TABLES("f84037f", "0.6.0"),
+    WITH_FRAMEWORKS("6a71028", "0.7.0"),
+    WITH_INBOX("b529668", "0.8.0"),
+    WITH_FORMER_IDS("6fa5578", "0.9.0"),
+    WITH_OVERLAPPING_BATCHES("ecd260fa", "0.10.0");
 
     /** The gate starts nodes for a fixed number of releases, so a new recording adds no start. */
     public static final boolean IS_GATE = Boolean.getBoolean("releases.fixed");
 
     private final String commit;
+    private final String version;
 
-    Release(String commit) {
+    Release(String commit, String version) {
         this.commit = commit;
+        this.version = version;
     }
 
     public static Release last() {
@@ -33,13 +39,18 @@ public enum Release {
         return Stream.of(values()).skip(ordinal());
     }
 
-    /** The releases that a test runs on real nodes: all from this one on, or only the last one in the gate. */
+    /** The releases whose data a test opens on real nodes: all from this one on, or only the last one in the gate. */
     public Stream<Release> andLaterOnNodes() {
         return IS_GATE ? Stream.of(last()) : andLater();
     }
 
-    public boolean hasChannels() {
-        return compareTo(WITH_PACKAGES) >= 0;
+    String version() {
+        return version;
+    }
+
+    /** Returns whether {@code -Dreleased.write} names this release, which is right only for its own source code. */
+    public boolean isBeingRecorded() {
+        return commit.equals(System.getProperty("released.write"));
     }
 
     /** Returns whether the recording has a record of a trim, an archive with an age, and a position with lists. */
@@ -63,16 +74,6 @@ public enum Release {
 
     public boolean hasStreams() {
         return this != BEFORE_STREAMS;
-    }
-
-    /** Returns whether the release writes records of version 2, and keeps its index of streams in RocksDB. */
-    public boolean hasRecordsOfVersion2() {
-        return compareTo(WITH_CONSUMERS) >= 0;
-    }
-
-    /** The version of the identity file, which stands for that of the records. */
-    public int identityVersion() {
-        return compareTo(WITH_ERASURES) >= 0 ? 7 : hasRecordsOfVersion2() ? 6 : 5;
     }
 
     /** The absolute path of a file or a folder of this release's recording. */

@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.released.Release;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
 import java.io.IOException;
@@ -12,11 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Typed events are read and written with the bytes of each release; see {@code system-tests/released/README.md}. */
 @ParameterizedClass
-@ValueSource(strings = {"6a71028", "b529668", "6fa5578"})
+@EnumSource(value = Release.class, from = "WITH_FRAMEWORKS")
 public class ReleasedEventsTest {
 
     public sealed interface OrderEvent {}
@@ -43,7 +44,7 @@ public class ReleasedEventsTest {
     private final LogClientBuilder builder = LogClient.builder("http://127.0.0.1:1");
 
     @Parameter
-    private String release;
+    private Release release;
 
     /** The client prefers Jackson 3 if it is given no mapper. */
     @Test
@@ -64,11 +65,11 @@ public class ReleasedEventsTest {
     }
 
     private void assertSameBytes(String library, LogClientBuilder configured) throws IOException {
-        Path file = Path.of("../../system-tests/released", release, "events", library + ".ndjson");
+        Path file = release.file("events/" + library + ".ndjson");
         try (LogClient log = configured.build()) {
             Events<OrderEvent> events = log.events(OrderEvent.class);
             List<String> written = EVENTS.stream().map(events::toMessage).toList();
-            if (release.equals(System.getProperty("released.write"))) {
+            if (release.isBeingRecorded()) {
                 Files.createDirectories(file.getParent());
                 Files.write(file, written);
             }

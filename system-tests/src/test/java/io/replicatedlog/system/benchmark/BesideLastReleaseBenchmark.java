@@ -4,7 +4,6 @@ import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
@@ -44,7 +43,7 @@ class BesideLastReleaseBenchmark {
 
     @Test
     void shouldCompareOpenLogs() throws IOException {
-        try (LibertyCluster old = start("old", LastRelease.build(Release.last()));
+        try (LibertyCluster old = start("old", LastRelease.build());
                 LibertyCluster present = start("present", Map.of())) {
             List<Work> work = new ArrayList<>();
             for (LibertyCluster cluster : List.of(old, present)) {
@@ -82,7 +81,7 @@ class BesideLastReleaseBenchmark {
                                 IntStream.range(1, 100).mapToObj(i -> "log-writer:kind" + i + "-*"),
                                 Stream.of("log-writer:order-*"))
                         .toArray(String[]::new));
-        try (LibertyCluster old = start("old", LibertyCluster.with(secured, LastRelease.build(Release.last())));
+        try (LibertyCluster old = start("old", LibertyCluster.with(secured, LastRelease.build()));
                 LibertyCluster present = start(
                         "present",
                         LibertyCluster.with(secured, Map.of("REPLICATEDLOG_REVOKED_FILE", revoked.toString())))) {

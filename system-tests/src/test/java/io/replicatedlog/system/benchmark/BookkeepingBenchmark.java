@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
@@ -52,7 +51,7 @@ class BookkeepingBenchmark {
 
     @Test
     void shouldMeasurePositionsAndDelays() throws Exception {
-        ReleasedPackages old = ReleasedPackages.unpack(Release.last(), folder.resolve("old"));
+        ReleasedPackages old = ReleasedPackages.unpack(folder.resolve("old"));
         Files.createSymbolicLink(
                 Files.createDirectory(folder.resolve("node_modules")).resolve("replicated-log"),
                 Path.of("clients/node").toAbsolutePath());

@@ -3,7 +3,6 @@ package io.replicatedlog.system.benchmark;
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Program;
@@ -27,7 +26,7 @@ class ClientsBenchmark {
 
     @Test
     void shouldMeasureBurstsBesideTheLastRelease(@TempDir Path folder) throws IOException {
-        ReleasedPackages old = ReleasedPackages.unpack(Release.last(), folder.resolve("old"));
+        ReleasedPackages old = ReleasedPackages.unpack(folder.resolve("old"));
         Files.createSymbolicLink(
                 Files.createDirectory(folder.resolve("node_modules")).resolve("replicated-log"),
                 Path.of("clients/node").toAbsolutePath());

@@ -4,7 +4,6 @@ import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import java.io.IOException;
@@ -34,8 +33,8 @@ class ConflictBenchmark {
     @Test
     void shouldMeasureConflicts() throws IOException {
         Map<String, String> optimizing = LibertyCluster.NO_OPTIONS;
-        try (LibertyCluster old = LibertyCluster.start(
-                        "conflicts-old", 2, LibertyCluster.with(optimizing, LastRelease.build(Release.last())));
+        try (LibertyCluster old =
+                        LibertyCluster.start("conflicts-old", 2, LibertyCluster.with(optimizing, LastRelease.build()));
                 LibertyCluster present = LibertyCluster.start("conflicts", 2, optimizing)) {
             List<Work> all = new ArrayList<>();
             for (LibertyCluster cluster : List.of(old, present)) {

@@ -3,7 +3,6 @@ package io.replicatedlog.system.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -64,8 +63,8 @@ class SearchBenchmark {
     void shouldSearchBesidePostgres() throws IOException, InterruptedException {
         try (Postgres postgres = new Postgres();
                 LibertyNode node = LibertyCluster.node("search", "node", SETTINGS);
-                LibertyNode old = LibertyCluster.node(
-                        "search", "old", LibertyCluster.with(SETTINGS, LastRelease.build(Release.last())))) {
+                LibertyNode old =
+                        LibertyCluster.node("search", "old", LibertyCluster.with(SETTINGS, LastRelease.build()))) {
             start(node, ENTRIES);
             start(old, MILLION);
             Postgres.Db db = postgres.newDatabase();

@@ -34,8 +34,7 @@ final class ShippedCluster implements Contender {
     /** @param isSecured whether the nodes have TLS and tokens, with the unchanged files of {@code init} */
     ShippedCluster(Path jar, boolean isSecured) throws IOException, GeneralSecurityException {
         directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "shipped");
-        // The fixture leaves out a variable with an empty value. With an output directory, release 0.6.0 keeps no
-        // caches.
+        // The fixture leaves out a variable with an empty value.
         Map<String, String> settings = LibertyCluster.with(
                 LibertyCluster.NO_OPTIONS, Map.of("WLP_JAR_EXTRACT_ROOT", directory.toString(), "WLP_OUTPUT_DIR", ""));
         for (int number = 0; number < NODES; number++) {

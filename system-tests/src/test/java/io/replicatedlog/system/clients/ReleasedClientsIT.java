@@ -11,7 +11,6 @@ import io.replicatedlog.system.fixture.ReleasedPackages;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -26,57 +26,42 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The recorded clients of a release pass that release's scenarios and examples, with the present nodes. */
+/** The recorded clients of the last release pass that release's scenarios and examples, with the present nodes. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(Lifecycle.PER_CLASS)
-@ParameterizedClass
-@EnumSource(value = Release.class, from = "WITH_PACKAGES")
 @OutsidePrograms
 class ReleasedClientsIT {
 
     private final Map<String, DriverProcess> drivers = new HashMap<>();
-
-    @Parameter
-    private Release release;
 
     private LibertyCluster cluster;
     private Path folder;
     private ReleasedPackages packages;
 
     @BeforeAll
-    void connect(LibertyCluster shared) {
+    void startDrivers(LibertyCluster shared, @TempDir Path empty) throws IOException {
         cluster = shared;
-    }
-
-    @BeforeParameterizedClassInvocation(injectArguments = false)
-    void startDrivers(@TempDir Path parent) throws IOException {
-        folder = Files.createDirectory(parent.resolve(release.toString()));
-        packages = ReleasedPackages.unpack(release, folder);
-        Command.run("tar", "xzf", release.file("scenarios.tar.gz").toString(), "-C", folder.toString());
+        folder = empty;
+        packages = ReleasedPackages.unpack(folder);
+        Command.run("tar", "xzf", Release.last().file("scenarios.tar.gz").toString(), "-C", folder.toString());
         String python = folder + "/clients/python/tests/driver.py";
         Map.of(
                         "java", javaDriver(),
                         "python", packages.python(python),
                         "asyncio", packages.python(python, "async"),
                         "node", packages.node(folder.resolve("clients/node/test/driver.js")))
-                .forEach((client, command) -> drivers.put(client, new DriverProcess(release + "-" + client, command)));
+                .forEach((client, command) -> drivers.put(client, new DriverProcess("released-" + client, command)));
     }
 
     /** The recorded driver comes first on the class path, and so replaces the present one. */
     private List<String> javaDriver() {
         String classes = folder + "/classes";
-        String module = Files.isDirectory(folder.resolve("system-tests")) ? "/system-tests" : "";
-        String source = folder + module + "/src/test/java/io/replicatedlog/system/clients/JavaDriver.java";
+        String source = folder + "/system-tests/src/test/java/io/replicatedlog/system/clients/JavaDriver.java";
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", classes, "-cp", packages.classPath(), source))
                 .isZero();
@@ -88,10 +73,9 @@ class ReleasedClientsIT {
                 DriverProcess.class.getName());
     }
 
-    @AfterParameterizedClassInvocation(injectArguments = false)
+    @AfterAll
     void endDrivers() {
         drivers.values().forEach(DriverProcess::close);
-        drivers.clear();
     }
 
     Stream<Arguments> scenarios() throws IOException {

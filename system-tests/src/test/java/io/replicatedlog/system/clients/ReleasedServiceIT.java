@@ -4,6 +4,7 @@ import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.replicatedlog.released.Manual;
 import io.replicatedlog.released.PublicApi;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.released.ReleasedList;
@@ -24,28 +25,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A Spring Boot service that was compiled against a release runs with the present libraries, without being compiled again. */
+/** A Spring Boot service that was compiled against the last release runs with the present libraries, without being compiled again. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
 
-    static Stream<Release> releases() {
-        return Release.WITH_FRAMEWORKS.andLaterOnNodes();
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void shouldRunTheListenersTheOutboxAndTheMirror(Release release) throws IOException, SQLException {
+    @Test
+    void shouldRunTheListenersTheOutboxAndTheMirror() throws IOException, SQLException {
         assertThat(primary.post("/api/test/clean", "").status()).isEqualTo(200);
-        List<String> expected = Files.readAllLines(release.file("service/output.txt"));
+        List<String> expected = Files.readAllLines(Release.last().file("service/output.txt"));
         try (Postgres postgres = new Postgres()) {
             Db db = postgres.newDatabase();
-            try (Program service = service(release, db).start()) {
+            try (Program service = service(db).start()) {
                 soon().failFast(() -> assertThat(service.isAlive())
                                 .as(service.printed())
                                 .isTrue())
@@ -67,22 +60,22 @@ class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
     @Test
     void shouldStillHaveEveryPublicClassOfTheStarter() throws IOException {
         List<URL> jars = new ArrayList<>();
-        for (String jar : classPath(Release.last())) {
+        for (String jar : classPath()) {
             jars.add(Path.of(jar).toUri().toURL());
         }
         try (URLClassLoader loader =
                         new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
                 JarFile starter = new JarFile(SpringClassPath.STARTER)) {
-            ReleasedList.assertStillThereSince(
-                    Release.WITH_FRAMEWORKS,
+            ReleasedList.assertStillThere(
                     "spring-api.txt",
-                    PublicApi.of(new ClassFileImporter().importJar(starter), loader));
+                    PublicApi.of(new ClassFileImporter().importJar(starter), loader),
+                    Manual::showsPackagesOf);
         }
     }
 
-    private static Program service(Release release, Db db) throws IOException, SQLException {
+    private static Program service(Db db) throws IOException, SQLException {
         try (Connection connection = db.connect()) {
-            return Program.java(String.join(File.pathSeparator, classPath(release)), "tickets.TicketsApplication")
+            return Program.java(String.join(File.pathSeparator, classPath()), "tickets.TicketsApplication")
                     .with("REPLICATEDLOG_CLIENT_NODES", cluster.primary().url())
                     .with("JDBC_URL", connection.getMetaData().getURL())
                     .with("PGUSER", connection.getMetaData().getUserName())
@@ -90,9 +83,9 @@ class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
-    private static List<String> classPath(Release release) {
-        List<String> jars = SpringClassPath.of(release, "");
-        jars.add(release.file("service/tickets.jar").toString());
+    private static List<String> classPath() {
+        List<String> jars = SpringClassPath.of("");
+        jars.add(Release.last().file("service/tickets.jar").toString());
         return jars;
     }
 }

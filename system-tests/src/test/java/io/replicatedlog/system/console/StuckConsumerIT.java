@@ -5,18 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerOptions;
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
-import io.replicatedlog.system.fixture.ReleasedPackages;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -231,38 +227,6 @@ class StuckConsumerIT {
         assertThat(curl("/rewind", "--json", "{\"to\":\"end\"}"))
                 .contains("\"generation\":1")
                 .doesNotContain("passed");
-    }
-
-    @Test
-    void shouldRefuseOnlyWhatAnInstanceOfTheLastReleaseCannotHonour(@TempDir Path folder) throws IOException {
-        Tool commands = tool("commands");
-        long first = order("order-7", CHEQUE);
-        long second = order("order-8", "cheque of High Street");
-        order(2);
-        Program older = connected(new Program(ReleasedPackages.unpack(Release.WITH_PACKAGES, folder)
-                        .python(PROGRAMS + "billing.py", service.url())
-                        .toArray(String[]::new)))
-                .start();
-        started.add(older);
-        awaitShown("\"owner\"");
-
-        assertThat(command("set-aside", "billing", "" + second).output(1))
-                .contains("has not set", "Nothing was changed");
-        commands.setAside(first);
-        commands.setAside(second);
-        awaitBilled(2);
-        assertThat(command("dismiss", "billing", "" + second).output(1)).contains("Upgrade or stop that instance");
-
-        service.isRepaired = true;
-        commands.retry(first);
-        awaitBilled(3);
-        run("node");
-        older.handle().destroyForcibly();
-        order(1);
-        awaitBilled(4);
-        commands.retry(second);
-        awaitShown("\"problems\":[]");
-        assertThat(service.billed).containsAll(orders);
     }
 
     private void order(int count) {

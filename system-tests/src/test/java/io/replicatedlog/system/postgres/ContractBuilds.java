@@ -2,7 +2,6 @@ package io.replicatedlog.system.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.ReleaseRepository;
 import io.replicatedlog.system.fixture.SpringClassPath;
@@ -54,8 +53,7 @@ final class ContractBuilds {
 
     private String compiled() throws IOException {
         Path project = folder.resolve("compiled");
-        String libraries =
-                String.join(File.pathSeparator, SpringClassPath.of(Release.WITH_INBOX, "HikariCP|slf4j-api"));
+        String libraries = String.join(File.pathSeparator, SpringClassPath.of("HikariCP|slf4j-api"));
         if (!Files.exists(project)) {
             copyParts(project, "core", "spring", "jdbc");
             try (Stream<Path> sources = Files.list(project.resolve("src/main/java/contract"))) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Gate;
 import io.replicatedlog.cli.EmbeddedCommand;
+import io.replicatedlog.released.Manual;
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.released.ReleasedList;
@@ -191,12 +192,19 @@ class ReleasedTablesIT {
     }
 
     @Test
-    void shouldCreateAllThatTheTablesOfTheReleasesHad() throws IOException {
-        ReleasedList.assertStillThereSince(release, "outbox-tables.txt", createdBy("outbox fresh"));
-        ReleasedList.assertStillThereSince(release, "mirror-tables.txt", createdBy(MIRROR + " --consumer fresh"));
+    void shouldCreateAllThatTheTablesOfTheLastReleaseHad() throws IOException {
         Db inbox = postgres.newDatabase();
         inbox.sql(new EmbeddedCommand("inbox", "--print-schema").output());
-        ReleasedList.assertStillThereSince(Release.WITH_INBOX, "inbox-tables.txt", tablesOf(inbox));
+
+        assertStillThere("outbox-tables.txt", createdBy("outbox fresh"));
+        assertStillThere("mirror-tables.txt", createdBy(MIRROR + " --consumer fresh"));
+        assertStillThere("inbox-tables.txt", tablesOf(inbox));
+    }
+
+    /** The module map makes every table, view and function public API, but not every column. */
+    private static void assertStillThere(String list, List<String> present) {
+        ReleasedList.assertStillThere(
+                list, present, line -> !line.startsWith("column ") || Manual.shows(line.split("[ .]")[2]));
     }
 
     /** Makes the loaded dump count as the original database. The pin keeps its recorded form, which {@code --move-pin} would replace. */

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.released.Release;
+import io.replicatedlog.released.ReleasedList;
 import io.replicatedlog.system.fixture.ChannelUse;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -23,12 +23,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rolling upgrade: nodes of a recorded release and of this one form a cluster, with either of them as the primary. */
+/** Rolling upgrade: nodes of the last release and of this one form a cluster, with either of them as the primary. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Gate
 class RollingUpgradeIT {
@@ -49,15 +47,10 @@ class RollingUpgradeIT {
     /** The expected messages of each stream. */
     private final Map<String, List<String>> streams = Map.of(ORDER, new ArrayList<>(), STOCK, new ArrayList<>());
 
-    static Stream<Release> releases() {
-        return Release.BEFORE_STREAMS.andLaterOnNodes();
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void shouldFormAClusterWithANodeOfAReleaseInEitherRole(Release release) throws IOException {
-        Map<String, String> released = LastRelease.build(release);
-        String cluster = "upgrade-" + release;
+    @Test
+    void shouldFormAClusterWithANodeOfTheLastReleaseInEitherRole() throws IOException {
+        Map<String, String> released = LastRelease.build();
+        String cluster = "upgrade";
         try (LibertyNode updated = LibertyCluster.node(
                         cluster,
                         "updated",
@@ -76,43 +69,20 @@ class RollingUpgradeIT {
             List<LibertyNode> both = List.of(old, updated);
 
             assertBecomesPrimary(old, updated);
-            if (release.hasChannels()) {
-                awaitChannel(old);
-            }
-            assertServeStreams(release.hasStreams() ? both : List.of());
+            awaitChannel(old);
+            assertServeStreams(both);
             assertBecomesPrimary(updated, old);
             await("the node of the release has no protection")
                     .until(() -> updated.client().cluster().toString().contains("\"otherRules\":[\"protect\"]"));
-            if (release.hasChannels()) {
-                awaitChannel(updated);
-            } else {
-                await("the release has no channels").until(() -> updated.log().contains("no channel: status 404"));
-            }
-            assertServeStreams(release.hasStreams() ? both : List.of(updated));
+            awaitChannel(updated);
+            assertServeStreams(both);
             assertBecomesPrimary(old, updated);
             assertSameMonitoring(updated, old);
-            if (release.hasStreams()) {
-                assertServeStreams(both);
-            } else {
-                assertThat(updated.client()
-                                .post("/api/v1/streams/" + ORDER, "{\"message\":\"unknown to the primary\"}")
-                                .json()
-                                .getString("appended"))
-                        .isEqualTo("no");
-            }
+            assertServeStreams(both);
 
-            assertThat(updated.data().resolve("identity"))
-                    .content()
-                    .startsWith("replicated-log identity " + release.identityVersion());
-            if (release.hasRecordsOfVersion2()) {
-                await().untilAsserted(() ->
-                        assertThat(old.data().resolve("stream-index/CURRENT")).exists());
-            }
-            upgradeUnderLoad(release, old, updated);
-            await().untilAsserted(() -> assertThat(both)
-                    .allSatisfy(node -> assertThat(node.data().resolve("identity"))
-                            .content()
-                            .startsWith("replicated-log identity 7")));
+            await().untilAsserted(() ->
+                    assertThat(old.data().resolve("stream-index/CURRENT")).exists());
+            upgradeUnderLoad(old, updated);
             assertBecomesPrimary(updated, old);
             assertBecomesPrimary(old, updated);
             assertServeStreams(both);
@@ -177,21 +147,14 @@ class RollingUpgradeIT {
                         .build());
     }
 
-    /**
-     * A client appends all the time, first in the records of the release, then in the new ones. It uses a stream if the
-     * release has streams.
-     */
-    private void upgradeUnderLoad(Release release, LibertyNode old, LibertyNode updated) {
+    /** A client appends to a stream all the time. */
+    private void upgradeUnderLoad(LibertyNode old, LibertyNode updated) {
         AtomicBoolean isOver = new AtomicBoolean();
         try (LogClient log = LogClient.of(old.url(), updated.url())) {
             Runnable append = () -> {
                 String message = "under load " + messages.size();
-                if (release.hasStreams()) {
-                    log.stream(STOCK).append(message).toCompletableFuture().join();
-                    streams.get(STOCK).add(message);
-                } else {
-                    log.append(message).toCompletableFuture().join();
-                }
+                log.stream(STOCK).append(message).toCompletableFuture().join();
+                streams.get(STOCK).add(message);
                 messages.add(message);
             };
             append.run();
@@ -210,7 +173,7 @@ class RollingUpgradeIT {
         }
     }
 
-    /** Restarts a node of a release with this version, on the same data. */
+    /** Restarts a node of the last release with this version, on the same data. */
     private static void upgrade(LibertyNode node) {
         node.stop();
         node.configure(Map.of("WLP_USER_DIR", ""));
@@ -237,8 +200,13 @@ class RollingUpgradeIT {
 
     /** Checks that monitoring finds the same paths and metrics on both nodes, each of which has been the primary. */
     private static void assertSameMonitoring(LibertyNode updated, LibertyNode old) {
-        assertThat(metrics(old)).isNotEmpty();
-        assertThat(metrics(updated)).containsAll(metrics(old));
+        Set<String> broken = ReleasedList.excused("metrics.txt").stream()
+                .map(line -> line.split(" ")[0])
+                .collect(toSet());
+        assertThat(metrics(old))
+                .filteredOn(line -> broken.stream().noneMatch(line::contains))
+                .isNotEmpty()
+                .isSubsetOf(metrics(updated));
         assertThat(WATCHED)
                 .allSatisfy(path -> assertThat(updated.client().get(path).status())
                         .as(path)

@@ -300,7 +300,7 @@ class TrueAnswersIT {
     /** Each client loses the answers of the successor, and so repeats its append at the former primary. */
     @Test
     void shouldLetTheClientsOfTheLastReleaseStoreEachDecisionOnce(@TempDir Path folder) throws IOException {
-        ReleasedPackages packages = ReleasedPackages.unpack(Release.WITH_PACKAGES, folder);
+        ReleasedPackages packages = ReleasedPackages.unpack(folder);
         Map<Member, FaultyLink> links = new LinkedHashMap<>();
         cluster.members.forEach(node -> links.put(node, new FaultyLink("http://127.0.0.1:" + node.port())));
         Path step = Files.writeString(folder.resolve("step"), "0");

@@ -3,7 +3,6 @@ package io.replicatedlog.system.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -16,12 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** During a rolling upgrade, a limited token keeps its limits. Release 0.3.0 refuses it, and writers are recorded once that release is gone. */
+/** During a rolling upgrade, a limited token keeps its limits, and each entry names its writer. */
 @Alone
 class UpgradeWithTokensIT {
 
@@ -30,48 +26,9 @@ class UpgradeWithTokensIT {
     private final String unlimited = tokens.named("legacy", "log-writer");
 
     @Test
-    void shouldNeverWidenALimitedToken() throws IOException {
-        try (LibertyNode updated = updated(Release.WITH_CONSUMERS);
-                LibertyNode old = old(Release.WITH_CONSUMERS, updated)) {
-            LogClient admin = updated.client().with(tokens.of("log-admin"));
-            updated.launch();
-            old.launch().awaitReady();
-            updated.awaitReady();
-
-            awaitAppend(updated, unlimited, "to the old primary");
-            assertThat(List.of(append(old, "order-1"), append(updated, "order-1")))
-                    .containsOnly(403);
-            assertThat(old.client().with(limited).get("/api/v1/streams/order-1").status())
-                    .isEqualTo(403);
-
-            assertThat(admin.promote(updated.url()).status()).isEqualTo(200);
-            awaitAppend(old, unlimited, "through the old secondary");
-            assertThat(List.of(append(old, "order-1"), append(updated, "salary-1"), append(updated, "order-1")))
-                    .containsExactly(403, 403, 200);
-
-            upgrade(old);
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> (updated.log() + old.log()).contains("records of version 3"));
-            awaitAppend(old, limited, "upgraded");
-
-            assertThat(entries(admin))
-                    .containsExactly(
-                            "to the old primary by unknown",
-                            "through the old secondary by unknown",
-                            "limited by unknown",
-                            "upgraded by orders");
-        }
-    }
-
-    static Stream<Release> withLimitedTokens() {
-        return Release.WITH_ERASURES.andLater();
-    }
-
-    @ParameterizedTest
-    @MethodSource("withLimitedTokens")
-    void shouldKeepTheLimitsAndTheWriterInEitherRole(Release release) throws IOException {
-        try (LibertyNode updated = updated(release);
-                LibertyNode old = old(release, updated)) {
+    void shouldKeepTheLimitsAndTheWriterInEitherRole() throws IOException {
+        try (LibertyNode updated = updated();
+                LibertyNode old = old(updated)) {
             LogClient admin = updated.client().with(tokens.of("log-admin"));
             updated.launch();
             old.launch().awaitReady();
@@ -79,9 +36,9 @@ class UpgradeWithTokensIT {
             awaitAppend(updated, unlimited, "first");
             await().atMost(Duration.ofMinutes(1)).until(() -> old.log().contains("records of version 3"));
 
-            assertLimits(release, old, updated);
+            assertLimits(old, updated);
             assertThat(admin.promote(updated.url()).status()).isEqualTo(200);
-            assertLimits(release, updated, old);
+            assertLimits(updated, old);
             upgrade(old);
             awaitAppend(old, limited, "upgraded");
 
@@ -95,27 +52,23 @@ class UpgradeWithTokensIT {
         }
     }
 
-    private void assertLimits(Release release, LibertyNode primary, LibertyNode secondary) {
+    private void assertLimits(LibertyNode primary, LibertyNode secondary) {
         for (LibertyNode node : List.of(primary, secondary)) {
             awaitAppend(node, limited, node == primary ? "at the primary" : "at the secondary");
             assertThat(append(node, "salary-1")).isEqualTo(403);
-            if (release.hasChannels()) {
-                await().atMost(Duration.ofMinutes(1)).until(() -> primary.log().contains("uses a channel"));
-            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> primary.log().contains("uses a channel"));
         }
     }
 
-    private LibertyNode updated(Release release) throws IOException {
+    private LibertyNode updated() throws IOException {
         return LibertyCluster.node(
-                "upgrade-with-tokens-" + release,
-                "updated",
-                LibertyCluster.with(secured(), Map.of("APP_MODE", "SECONDARY")));
+                "upgrade-with-tokens", "updated", LibertyCluster.with(secured(), Map.of("APP_MODE", "SECONDARY")));
     }
 
-    private LibertyNode old(Release release, LibertyNode secondary) throws IOException {
-        Map<String, String> released = LibertyCluster.with(secured(), LastRelease.build(release));
+    private LibertyNode old(LibertyNode secondary) throws IOException {
+        Map<String, String> released = LibertyCluster.with(secured(), LastRelease.build());
         return LibertyCluster.node(
-                "upgrade-with-tokens-" + release,
+                "upgrade-with-tokens",
                 "old",
                 LibertyCluster.with(released, Map.of("APP_MODE", "PRIMARY", "SECONDARY_URLS", secondary.url())));
     }
