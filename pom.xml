@@ -81,7 +81,8 @@
     <unit.skip>${maven.test.skip}</unit.skip>
     <maven.test.skip>false</maven.test.skip>
     <integration.groups/>
-    <integration.tests>**/promises/ClientIT.java, **/promises/RestClientIT.java, **/WiringIT.java</integration.tests>
+    <!-- The gate runs these only in `mvn verify`. The last two share one server, which would otherwise start twice. -->
+    <integration.tests>**/promises/FailoverIT.java, **/WiringIT.java, **/PeerConnectionIT.java</integration.tests>
     <!-- The share of their seeds that random tests and simulations run. -->
     <seeds.percent>5</seeds.percent>
     <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.

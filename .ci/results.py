@@ -3,6 +3,7 @@
   results.py outdate   marks the existing reports, so that the other commands ignore them
   results.py problems  prints each failed test, and each skipped test that allowed-skips does not list; fails if there is one
   results.py classes   prints the classes that have run a test
+  results.py covered   after "mvn verify", prints those of these classes that the gate need not run again
   results.py missing   reads such classes from standard input; fails if they lack a class of the gate's tests on real nodes
 """
 
@@ -19,13 +20,18 @@ ALLOWED_SKIPS = Path(__file__).with_name("allowed-skips")
 # The modification time of an outdated report. It is not deleted, because .ci/run lists the slowest classes at its end.
 OUTDATED = 0
 
+# Marks a class of unit tests that "mvn verify" may have run only in part: it has tags or seeds, or it can inherit them.
+PARTLY_RUN = re.compile(r'@Tag\(|Seeds\.|"seeds\.|Test\s+(extends|implements)\b')
 
-def reports() -> Iterator[Path]:
+
+def files(pattern: str) -> Iterator[Path]:
     for folder, children, _ in os.walk("."):
         children[:] = sorted(set(children) - {"target", "node_modules", ".git"})
-        for report in sorted(Path(folder).glob("target/*-reports/TEST-*.xml")):
-            if report.stat().st_mtime != OUTDATED:
-                yield report
+        yield from sorted(Path(folder).glob(pattern))
+
+
+def reports() -> Iterator[Path]:
+    return (report for report in files("target/*-reports/TEST-*.xml") if report.stat().st_mtime != OUTDATED)
 
 
 def allowed_skips() -> Iterator[tuple[str, str]]:
@@ -70,6 +76,12 @@ def classes() -> Iterator[str]:
             yield simple_name(suite.get("name", ""))
 
 
+def covered() -> list[str]:
+    """Classes of several modules share a name, so one that has run only in part keeps all its namesakes in the gate."""
+    partly_run = {source.stem for source in files("*Test.java") if PARTLY_RUN.search(source.read_text(encoding="utf-8"))}
+    return sorted(set(classes()) - partly_run)
+
+
 def classes_of_the_gate() -> Iterator[str]:
     """Reads the marks in the sources, so that no mistake in Maven's or JUnit's filters can hide a class."""
     for folder in "src/test/java", "system-tests/src/test/java":
@@ -90,6 +102,8 @@ def main() -> None:
                 sys.exit(1)
         case ["classes"]:
             print(*classes(), sep="\n")
+        case ["covered"]:
+            print(*covered(), sep="\n")
         case ["missing"]:
             if missing := sorted(set(classes_of_the_gate()) - set(sys.stdin.read().split())):
                 sys.exit(f"ci: no test of these classes has run: {', '.join(missing)}")

@@ -27,12 +27,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Gate
 class CiRunTest {
 
-    /** Notes its call, and fails if that matches the pattern in {@code FAILS}. Maven's only test has the result {@code RESULT}. */
+    /**
+     * Notes its call, and fails if that matches the pattern in {@code FAILS}. Maven's only test has the result {@code RESULT}, and
+     * {@code mvn verify} also runs the classes in {@code QUICK}.
+     */
     private static final String STUB = """
             #!/bin/sh
             call="${0##*/} $*"
             case $call in *-Dlane=own*) eval "$LAUNCHES" ;; esac
             echo "$call" >>"$CALLS"
+            [ "$call" != "mvn verify" ] || CLASS="$CLASS $QUICK"
             status=0
             ! echo "$call" | grep -qE -e "$FAILS" || status=1
             report() {
@@ -95,7 +99,7 @@ class CiRunTest {
 
     @Test
     void shouldRunAllStagesAndListAllFailuresAtTheEndOfAFullRun() throws IOException {
-        String output = run("^lint|-Dsurefire.excludes|^clients test|^release", "--full")
+        String output = run("^lint| test -Dsurefire.excludes|^clients test|^release", "--full")
                 .output(1);
 
         assertThat(output.substring(output.indexOf("ci: these have failed")).lines())
@@ -105,7 +109,7 @@ class CiRunTest {
                 .doesNotContain(".ci/clients lint", "stage containers");
         assertThat(output).contains("failed    the rest of: units", "failed    nodes", " s  containers");
         assertThat(String.join("\n", calls())).contains("promtool", "-Dintegration.groups=!alone", "-Dtest=MutantTest");
-        assertThat(calls()).contains("containers ");
+        assertThat(calls()).contains("mvn verify", "containers ");
     }
 
     @Test
@@ -120,10 +124,38 @@ class CiRunTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"alone & gate", "-Dlane=shared", "-Dsurefire.excludes"})
+    @ValueSource(strings = {"mvn verify", "alone & gate", "-Dlane=shared", " test -Dsurefire.excludes"})
     void shouldStopTheGateAtAFailure(String failing) throws IOException {
         assertThat(run(failing).output(1)).doesNotContain("the rest of: lint");
         assertThat(calls()).anyMatch(call -> call.contains(failing));
+    }
+
+    @Test
+    void shouldCallTheCommandOfTheReadmeAndRepeatOnlyWhatItHasRunInPart() throws IOException {
+        program(".ci/budget", "node starts: 0\nother JVM launches: 0\n");
+        program("src/test/java/QuickIT.java", "class QuickIT {}");
+        program("src/test/java/QuickTest.java", "class QuickTest {}");
+        program("src/test/java/NamesakeTest.java", "class NamesakeTest {}");
+        program("core/src/test/java/NamesakeTest.java", "@Tag(\"slow\") class NamesakeTest {}");
+        program("src/test/java/RandomTest.java", "class RandomTest { { Seeds.each(9, random -> {}); } }");
+        program("src/test/java/HeirTest.java", "class HeirTest extends RandomContract {}");
+
+        run("^none")
+                .with("QUICK", "QuickIT QuickTest NamesakeTest RandomTest HeirTest")
+                .output();
+
+        assertThat(Files.readAllLines(Path.of("README.md"))).contains("mvn verify");
+        assertThat(calls()).containsOnlyOnce("mvn verify").noneMatch(call -> call.contains("-DskipTests"));
+        assertThat(calls())
+                .filteredOn(call -> call.contains("failsafe:integration-test"))
+                .hasSize(4)
+                .allMatch(call -> call.matches(".* -Dfailsafe.excludes=\\S*/QuickIT.java,.*"));
+        assertThat(calls())
+                .filteredOn(call -> call.contains("-Dsurefire.excludes"))
+                .hasSize(2)
+                .allSatisfy(call -> assertThat(call)
+                        .containsPattern("-Dsurefire.excludes=\\S*/QuickTest.java,")
+                        .doesNotContain("NamesakeTest", "RandomTest", "HeirTest"));
     }
 
     @Test
@@ -229,6 +261,7 @@ class CiRunTest {
                 .with("CI_WORK", "") // a real run may have started this test
                 .with("CALLS", folder + "/calls")
                 .with("CLASS", "SomeTest")
+                .with("QUICK", "")
                 .with("RESULT", "")
                 .with("LAUNCHES", "")
                 .with("FAILS", fails);

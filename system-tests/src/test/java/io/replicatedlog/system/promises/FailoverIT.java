@@ -9,6 +9,9 @@ import io.replicatedlog.system.fixture.KeyedWriter;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
+import io.replicatedlog.system.fixture.LogApi;
+import io.replicatedlog.system.fixture.LogApi.Append;
+import io.replicatedlog.system.fixture.LogApi.Appended;
 import io.replicatedlog.system.fixture.LogClient;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.microshed.testing.jaxrs.RestClientBuilder;
 
 /** Automatic fail-over: any node can become the primary. The nodes have the configuration of releases without fail-over. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
@@ -64,6 +68,29 @@ class FailoverIT {
         LogClient.Answer bad = cluster.secondary(1).client().append("bad", 9);
         assertThat(bad.status()).isEqualTo(400);
         assertThat(bad.problem()).isEqualTo("invalid-write-concern");
+    }
+
+    /** Calls the nodes through the typed REST client of MicroShed Testing, without a container engine. */
+    @Test
+    @Order(0)
+    void shouldStoreARetriedAppendOnceOnEveryNode() {
+        LogApi[] nodes = cluster.nodes().stream()
+                .map(node -> new RestClientBuilder()
+                        .withAppContextRoot(node.url())
+                        .withJaxrsPath("/")
+                        .build(LogApi.class))
+                .toArray(LogApi[]::new);
+
+        Appended first = nodes[1].appendOnce("payment-17", new Append("paid", 3));
+        Appended retried = nodes[2].appendOnce("payment-17", new Append("paid", 3));
+
+        assertThat(first.acks).isEqualTo(3);
+        assertThat(retried.offset).isEqualTo(first.offset);
+        assertThat(nodes)
+                .hasSize(3)
+                .allSatisfy(node -> assertThat(
+                                node.read(first.offset, 10, "linearizable").messages())
+                        .containsExactly("paid"));
     }
 
     @Test
