@@ -66,13 +66,11 @@ class SettingsTest {
         Set<String> read = new TreeSet<>();
         for (Map<String, String> configuration : CONFIGURATIONS) {
             NodeConfigReader reader = new NodeConfigReader(
-                    property -> {
-                        read.add(property);
-                        return Optional.ofNullable(configuration.get(property));
-                    },
+                    property -> Optional.ofNullable(configuration.get(property)),
                     1 << 30,
                     type -> configuration.containsKey("TLS") && type.contains(".ssl."));
             reader.read();
+            read.addAll(reader.names());
         }
         return read;
     }
