@@ -23,6 +23,9 @@ final class Cluster {
     private final int founders;
     private final Map<List<Node>, Wire> wires = new HashMap<>();
 
+    /** By node, the other one that its address leads to. */
+    final Map<Node, Node> misdirected = new HashMap<>();
+
     /** Creates the nodes without starting them. */
     Cluster(Run run) {
         this.run = run;
@@ -64,6 +67,11 @@ final class Cluster {
                 .filter(node -> node.member.equals(member))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** The node that answers at the address of this one. */
+    Node at(Node addressed) {
+        return misdirected.getOrDefault(addressed, addressed);
     }
 
     Node randomNode() {

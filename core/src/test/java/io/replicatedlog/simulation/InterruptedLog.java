@@ -77,7 +77,7 @@ final class InterruptedLog implements Log {
     public long force() {
         node.machine.suspendSometimes();
         if (log.durable() < log.end()) {
-            node.fsync(1);
+            node.fsync(log);
         }
         long durable = log().force();
         node.machine.suspendSometimes();

@@ -32,6 +32,11 @@ final class Machine implements Clock, Scheduler, Executor {
     /** Tasks that wait until the process resumes. */
     private final List<Runnable> backlog = new ArrayList<>();
 
+    private boolean isPoolStuck;
+
+    /** The node's own tasks that wait for the server's pool. */
+    private final List<Runnable> queued = new ArrayList<>();
+
     Machine(String name, Run run) {
         this.name = name;
         this.run = run;
@@ -51,6 +56,7 @@ final class Machine implements Clock, Scheduler, Executor {
         isPaused = false;
         incarnation++;
         backlog.clear();
+        queued.clear();
         disk.close();
         slowDisk.processEnded();
     }
@@ -67,6 +73,30 @@ final class Machine implements Clock, Scheduler, Executor {
         backlog.clear();
         int before = incarnation;
         waited.forEach(action -> run.time.step(() -> execute(before, action)));
+    }
+
+    /** The server's pool runs no task from now on, or runs them again. Timers and the node's own threads go on. */
+    void setPoolStuck(boolean isStuck) {
+        isPoolStuck = isStuck;
+        List<Runnable> waited = List.copyOf(queued);
+        queued.clear();
+        waited.forEach(this::executeInPool);
+    }
+
+    /** Runs a task on a thread of the server's pool. */
+    void executeInPool(Runnable task) {
+        if (isPoolStuck) {
+            queued.add(task);
+        } else {
+            execute(task);
+        }
+    }
+
+    /** Handles a request as {@link #execute(int, Runnable)}, unless the server's pool is stuck. */
+    void serve(int process, Runnable request) {
+        if (!isPoolStuck) {
+            execute(process, request);
+        }
     }
 
     boolean isUp() {

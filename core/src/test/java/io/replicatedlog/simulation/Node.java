@@ -123,6 +123,10 @@ final class Node {
         machine.slowDisk.fsync(count, process.replica());
     }
 
+    void fsync(Log log) {
+        machine.slowDisk.fsync(log, process.replica());
+    }
+
     /** Lets the present task wait for the replica's monitor, if another task holds it during an fsync. */
     void awaitReplica() {
         if (process != null) {

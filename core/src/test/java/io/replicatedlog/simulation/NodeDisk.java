@@ -18,7 +18,7 @@ import java.util.UUID;
 /** The disk of a machine, with its faults, and the storage that the present process has opened on it. */
 final class NodeDisk {
 
-    private static final long CAPACITY_BYTES = 1_000_000;
+    private static final long CAPACITY_BYTES = 100_000_000;
     private static final long RESERVE_BYTES = 2_000;
     private static final List<Thrown> THROWN = List.of(Thrown.IO_EXCEPTION, Thrown.RUNTIME_EXCEPTION, Thrown.ERROR);
 

@@ -68,7 +68,7 @@ final class NodeFactory {
                 stores(),
                 connections(),
                 new ReplicatedLogNode.Runtime(
-                        new ReplicatedLogNode.Threads(machine, machine, machine, machine::executeOnDisk, Runnable::run),
+                        new ReplicatedLogNode.Threads(machine::executeInPool, machine, machine, machine::executeOnDisk, Runnable::run),
                         machine,
                         machine,
                         run.kind == Kind.EQUAL_EPOCHS ? new EqualEpochSteps(run.random) : run.random,
@@ -209,8 +209,7 @@ final class NodeFactory {
     }
 
     private RemoteNode remote(Member to) {
-        Node called = cluster.node(to);
-        return new RemoteNode(node, called, cluster.wire(node, called), run);
+        return new RemoteNode(node, cluster.node(to), cluster, run);
     }
 
     private List<Peer> peersForRepair() {
@@ -222,7 +221,7 @@ final class NodeFactory {
 
     /** Returns a peer that answers at once: a repair waits for the answer, and a run has only one thread. */
     private Peer peerForRepair(Node called) {
-        return new RemoteNode(node, called, cluster.wire(node, called), run) {
+        return new RemoteNode(node, called, cluster, run) {
             @Override
             <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk, Wire.Sizes<T> sizes) {
                 return CompletableFuture.completedFuture(effect.get());

@@ -97,6 +97,12 @@ final class PacedCluster {
         }
     }
 
+    /** Drops the full packets that one node sends to another. */
+    void loseLargePackets(Node from, Node to) {
+        cluster.wire(from, to).loseLargeRequests();
+        cluster.wire(to, from).loseLargeAnswers();
+    }
+
     /** Adds to the round trip between two nodes. */
     void separate(Node one, Node other, long roundTripMs) {
         cluster.wire(one, other).delay(roundTripMs);
@@ -176,10 +182,14 @@ final class PacedCluster {
 
     /** Appends messages in one request, for a majority. */
     CompletableFuture<PendingAppends.Outcome> append(Node primary, int messages, int bytesEach) {
+        return append(primary, Collections.nCopies(messages, "x".repeat(bytesEach).getBytes(UTF_8)));
+    }
+
+    CompletableFuture<PendingAppends.Outcome> append(Node primary, List<byte[]> messages) {
         Append append = new Append(
                 "",
                 OptionalLong.empty(),
-                Collections.nCopies(messages, "x".repeat(bytesEach).getBytes(UTF_8)),
+                messages,
                 new AppendStreams(List.of(), Map.of()),
                 WriteQuorum.majority(primary.members().size()),
                 Set.of(),
@@ -205,7 +215,7 @@ final class PacedCluster {
         primary.machine.every(50, () -> append(primary, 1, 10));
     }
 
-    private String describe() {
+    String describe() {
         return nodes.stream().map(Node::describe).toList().toString();
     }
 }

@@ -26,21 +26,31 @@ class RemoteNode implements Peer {
     private static final Wire.Sizes<Records> RECORDS = new Wire.Sizes<>(0, Records::sizeInBytes);
 
     private final Node caller;
-    private final Node called;
-    private final Wire wire;
+    private final Node addressed;
+    private final Cluster cluster;
     private final WindowInvariants window;
 
-    RemoteNode(Node caller, Node called, Wire wire, Run run) {
+    RemoteNode(Node caller, Node addressed, Cluster cluster, Run run) {
         this.caller = caller;
-        this.called = called;
-        this.wire = wire;
-        this.window = new WindowInvariants(caller, called, run);
+        this.addressed = addressed;
+        this.cluster = cluster;
+        this.window = new WindowInvariants(caller, addressed, run);
+    }
+
+    /** The node that a call reaches now. */
+    private Node called() {
+        return cluster.at(addressed);
+    }
+
+    private Wire wire() {
+        return cluster.wire(caller, called());
     }
 
     /** Creates the probe that asks whether the other node is alive. */
     Heartbeats.Probe heartbeats() {
-        HeartbeatInvariants.Series series = caller.heartbeatInvariants.watch(called);
+        HeartbeatInvariants.Series series = caller.heartbeatInvariants.watch(addressed);
         return () -> {
+            Node called = called();
             series.sent();
             return call(() -> called.disk.liveness().failure().map(why -> new Miss(why, true)), false)
                     .whenComplete((miss, failure) ->
@@ -50,6 +60,7 @@ class RemoteNode implements Peer {
 
     @Override
     public CompletionStage<Acknowledgement> replicate(Batch batch) {
+        Node called = called();
         caller.replicationInvariants.checkPrimary(batch.currentEpoch());
         caller.logInvariants.checkStartOfEpoch(batch);
         caller.streamInvariants.checkSent(batch);
@@ -58,7 +69,7 @@ class RemoteNode implements Peer {
                 batch,
                 call(
                                 () -> {
-                                    Acknowledgement acknowledgement = receive(decode(bytes));
+                                    Acknowledgement acknowledgement = receive(called, decode(bytes));
                                     caller.replicationInvariants.checkSameEntries(called, batch, acknowledgement.end());
                                     return window.number(batch, acknowledgement);
                                 },
@@ -78,7 +89,7 @@ class RemoteNode implements Peer {
         }
     }
 
-    private Acknowledgement receive(Batch batch) {
+    private static Acknowledgement receive(Node called, Batch batch) {
         try {
             Acknowledgement acknowledgement = called.process().replica().receive(batch);
             called.replicationInvariants.checkLossIsReported(batch);
@@ -93,6 +104,7 @@ class RemoteNode implements Peer {
 
     @Override
     public CompletionStage<LogPosition> requestVote(VoteRequest request) {
+        Node called = called();
         return call(
                         () -> {
                             LogPosition position = called.process().replica().vote(request);
@@ -108,11 +120,13 @@ class RemoteNode implements Peer {
 
     @Override
     public CompletionStage<LogPosition> requestPreVote(PreVoteRequest request) {
-        return wire.call(() -> called.process().leadership().receivePreVote(request), false);
+        Node called = called();
+        return wire().call(() -> called.process().leadership().receivePreVote(request), false);
     }
 
     @Override
     public CompletionStage<Void> startElection(Epoch over) {
+        Node called = called();
         return call(
                 () -> {
                     called.process().leadership().startElection(Optional.of(over));
@@ -123,16 +137,19 @@ class RemoteNode implements Peer {
 
     @Override
     public CompletionStage<ReadIndex> readIndex() {
-        return wire.call(() -> called.process().linearizableReads().index(), false);
+        Node called = called();
+        return wire().call(() -> called.process().linearizableReads().index(), false);
     }
 
     @Override
     public CompletionStage<Records> records(long from, long previousEpoch, int maxBytes) {
+        Node called = called();
         return call(() -> called.process().replica().read(from, previousEpoch, maxBytes), true, RECORDS);
     }
 
     @Override
     public CompletionStage<Records> committed(UUID log, long from, long previousEpoch, int maxBytes) {
+        Node called = called();
         return call(() -> called.process().replica().committed(log, from, previousEpoch, maxBytes), true, RECORDS);
     }
 
@@ -141,11 +158,11 @@ class RemoteNode implements Peer {
     }
 
     <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk, Wire.Sizes<T> sizes) {
-        return wire.call(() -> CompletableFuture.completedFuture(effect.get()), needsDisk, sizes);
+        return wire().call(() -> CompletableFuture.completedFuture(effect.get()), needsDisk, sizes);
     }
 
     @Override
     public void abort() {
-        wire.abort();
+        wire().abort();
     }
 }

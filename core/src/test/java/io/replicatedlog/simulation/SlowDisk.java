@@ -1,4 +1,5 @@
 package io.replicatedlog.simulation;
+import io.replicatedlog.log.Log;
 
 /**
  * Makes the tasks of a machine wait for their fsyncs. A write takes effect at the end of the wait, and all other tasks run meanwhile,
@@ -15,6 +16,9 @@ final class SlowDisk {
     private final VirtualTime time;
     private long fsyncMs;
 
+    /** 0 if the time of an fsync does not depend on its bytes. */
+    private long bytesPerSecond;
+
     /** Set while a sleeping task holds the replica's monitor. */
     private boolean isLocked;
 
@@ -30,8 +34,19 @@ final class SlowDisk {
         fsyncMs = ms;
     }
 
-    long fsyncMs() {
-        return fsyncMs;
+    /** Lets each fsync of the log take longer with its bytes, until further notice; 0 ends that. */
+    void limit(long rate) {
+        bytesPerSecond = rate;
+    }
+
+    boolean isSlow() {
+        return fsyncMs > 0 || bytesPerSecond > 0;
+    }
+
+    /** Waits as {@link #fsync(int, Object)}, for the entries of a log that are not durable. */
+    void fsync(Log log, Object replica) {
+        long bytes = bytesPerSecond == 0 ? 0 : log.read(log.durable(), Integer.MAX_VALUE, Integer.MAX_VALUE).sizeInBytes();
+        await(fsyncMs + bytes * 1_000 / Math.max(1, bytesPerSecond), replica);
     }
 
     void processEnded() {
@@ -44,7 +59,11 @@ final class SlowDisk {
      * @throws ProcessEndedError if the process has ended meanwhile
      */
     void fsync(int count, Object replica) {
-        long durationMs = count * fsyncMs + machine.disk.hangsMs();
+        await(count * fsyncMs, replica);
+    }
+
+    private void await(long writeMs, Object replica) {
+        long durationMs = writeMs + machine.disk.hangsMs();
         if (durationMs == 0 || !time.maySleep()) {
             return;
         }

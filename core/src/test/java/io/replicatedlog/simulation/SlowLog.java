@@ -15,8 +15,8 @@ final class SlowLog extends ForwardingLog {
 
     @Override
     public long force() {
-        if (node.machine.slowDisk.fsyncMs() > 0 && durable() < end()) {
-            node.fsync(1);
+        if (node.machine.slowDisk.isSlow() && durable() < end()) {
+            node.fsync(this);
         }
         return super.force();
     }

@@ -18,6 +18,9 @@ final class Wire {
     /** The size of a message without records. */
     private static final int SMALL_BYTES = 20;
 
+    /** The size of a packet in a {@link PacedCluster}. A small append fits into one, and 2 kB do not. */
+    private static final int PACKET_BYTES = 100;
+
     private final Run run;
     private final Machine caller;
     private final Machine called;
@@ -28,6 +31,8 @@ final class Wire {
     /** The end of the time in which all answers are lost. */
     private long answersLostUntilMs;
 
+    private boolean losesLargeRequests;
+    private boolean losesLargeAnswers;
     private boolean isBlocked;
     private boolean losesAnswers;
     private boolean isRefusing;
@@ -38,8 +43,16 @@ final class Wire {
     /** The number of times that the caller has aborted its calls. */
     private int aborts;
 
-    /** The bytes of the records in a call. */
-    record Sizes<T>(int request, ToIntFunction<T> answer) {
+    /**
+     * The bytes of the records in a call.
+     *
+     * @param arriving runs on the called machine for each part of a request that takes its time
+     */
+    record Sizes<T>(int request, ToIntFunction<T> answer, Runnable arriving) {
+
+        Sizes(int request, ToIntFunction<T> answer) {
+            this(request, answer, () -> {});
+        }
         static <T> Sizes<T> small() {
             return new Sizes<>(0, any -> 0);
         }
@@ -70,6 +83,25 @@ final class Wire {
     /** Loses all answers from now on, also after the last fault of the run. */
     void loseAnswers() {
         losesAnswers = true;
+    }
+
+    /** Loses the requests that need a full packet, as a wrong MTU does, until {@link #mend}. */
+    void loseLargeRequests() {
+        losesLargeRequests = true;
+    }
+
+    void loseLargeAnswers() {
+        losesLargeAnswers = true;
+    }
+
+    /** Ends the faults that last until further notice. */
+    void mend() {
+        isBlocked = false;
+        isRefusing = false;
+        losesAnswers = false;
+        losesLargeRequests = false;
+        losesLargeAnswers = false;
+        distanceMs = 0;
     }
 
     /** Refuses all connections until further notice, as a firewall may. */
@@ -110,7 +142,11 @@ final class Wire {
         long deadlineMs = run.time.nowMs() + run.pace.callTimeoutMs();
         int receiver = called.incarnation();
         int abortsBefore = aborts;
+        boolean isTooLarge = losesLargeRequests && SMALL_BYTES + sizes.request() > PACKET_BYTES;
         BooleanSupplier isWanted = () -> {
+            if (!isBlocked && !isTooLarge) {
+                called.serve(receiver, sizes.arriving());
+            }
             if (aborts != abortsBefore) {
                 caller.execute(sender, () -> fail(answer, new SocketException("Socket closed")));
             }
@@ -118,7 +154,9 @@ final class Wire {
         };
         caller.uplink.send(SMALL_BYTES + sizes.request(), isWanted, () -> {
             AtomicInteger arriving = new AtomicInteger();
-            deliver(() -> carryOut(effect, answer, sender, sizes, arriving), needsDisk, receiver);
+            if (!isTooLarge) {
+                deliver(() -> carryOut(effect, answer, sender, sizes, arriving), needsDisk, receiver);
+            }
             failUnlessArriving(answer, sender, arriving, Math.max(0, deadlineMs - run.time.nowMs()));
         });
         return answer;
@@ -142,9 +180,9 @@ final class Wire {
         for (int copies = requests(); copies > 0; copies--) {
             run.time.after(latency(), () -> {
                 if (needsDisk) {
-                    called.executeOnDisk(receiver, request);
+                    called.executeOnDisk(receiver, () -> called.serve(receiver, request));
                 } else {
-                    called.execute(receiver, request);
+                    called.serve(receiver, request);
                 }
             });
         }
@@ -170,6 +208,9 @@ final class Wire {
             Runnable complete =
                     failure == null ? () -> answer.complete(result) : () -> answer.completeExceptionally(failure);
             long bytes = SMALL_BYTES + (failure == null ? sizes.answer().applyAsInt(result) : 0);
+            if (losesLargeAnswers && bytes > PACKET_BYTES) {
+                return;
+            }
             BooleanSupplier isWanted = () -> {
                 arriving.addAndGet(bytes > SMALL_BYTES ? 1 : 0);
                 return !answer.isDone();

@@ -1,0 +1,76 @@
+package io.replicatedlog.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.heartbeat.Quorum;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A majority that can work commits. After random faults, a random majority and the links within it are healed, and every other fault
+ * stays for good. The idea is that of TigerBeetle's liveness mode ("Simulation Testing For Liveness", 2023).
+ */
+@Tag("slow")
+class LivenessTest {
+
+    /** For each size of the cluster. */
+    private static final int SEEDS = 200;
+
+    private static final long COMMIT_MS = 15_000;
+    private static final long SETTLE_MS = 60_000;
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void shouldCommitAtAHealedMajorityWhateverTheOtherNodesDo(int count) {
+        PacedCluster.forEachSeed(SEEDS, count, paced -> {
+            paced.start();
+            SteadyClients clients = new SteadyClients(paced);
+            LastingFaults faults = new LastingFaults(paced);
+            for (int left = 1 + paced.random.nextInt(3 * count); left > 0; left--) {
+                faults.inject();
+                paced.runFor(paced.random.nextInt(1 + paced.random.nextInt(10_000)));
+            }
+
+            List<Node> majority = chooseMajority(paced);
+            faults.heal(majority);
+            clients.callOnly(majority);
+
+            long settledMs = paced.run.time.nowMs() + COMMIT_MS + SETTLE_MS;
+            keepCommitting(paced, clients, faults, settledMs);
+            Node primary = newestPrimary(paced).orElseThrow();
+            long epoch = primary.identity().epoch();
+            keepCommitting(paced, clients, faults, settledMs + 2 * COMMIT_MS);
+            assertThat(newestPrimary(paced).map(node -> node.identity().epoch()))
+                    .as(() -> "the epoch of the primary, after " + faults + paced.describe())
+                    .contains(epoch);
+            clients.assertNothingLostAt(primary);
+        });
+    }
+
+    /** The primary is left out more often than the others. */
+    private static List<Node> chooseMajority(PacedCluster paced) {
+        List<Node> nodes = new ArrayList<>(paced.nodes);
+        Collections.shuffle(nodes, paced.random);
+        newestPrimary(paced).filter(any -> paced.random.nextBoolean()).ifPresent(nodes::remove);
+        return nodes.subList(0, Quorum.majority(paced.nodes.size()));
+    }
+
+    private static void keepCommitting(PacedCluster paced, SteadyClients clients, LastingFaults faults, long untilMs) {
+        while (paced.run.time.nowMs() < untilMs) {
+            long sinceMs = paced.run.time.nowMs();
+            assertThat(paced.run.time.runUntil(() -> clients.haveCommittedSince(sinceMs), COMMIT_MS))
+                    .as(() -> "commits within 15 s from " + sinceMs + " ms, after " + faults + paced.describe())
+                    .isTrue();
+        }
+    }
+
+    private static Optional<Node> newestPrimary(PacedCluster paced) {
+        return paced.cluster.primaries().stream().max(Comparator.comparingLong(node -> node.identity().epoch()));
+    }
+}
