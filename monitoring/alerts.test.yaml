@@ -193,6 +193,25 @@ tests:
         eval_time: 30m
         exp_samples: [{labels: '{instance="a", secondary="b"}', value: 1}]
 
+  - name: one log stalls, the primaries of another keep stepping down, a third is busy, and a deposed node of an idle one has a stray entry
+    interval: 15s
+    input_series:
+      - {series: 'replicatedlog_stalled_seconds{namespace="stalled", instance="a"}', values: 5+15x20}
+      - {series: 'replicatedlog_primary{namespace="flapping", instance="b"}', values: 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0}
+      - {series: 'replicatedlog_end{namespace="flapping", instance="b"}', values: 8x20}
+      - {series: 'replicatedlog_committed{namespace="flapping", instance="b"}', values: 7x20}
+      - {series: 'replicatedlog_stalled_seconds{namespace="busy", instance="c"}', values: 0x20}
+      - {series: 'replicatedlog_primary{namespace="busy", instance="c"}', values: 1x20}
+      - {series: 'replicatedlog_end{namespace="busy", instance="c"}', values: 8+5x20}
+      - {series: 'replicatedlog_committed{namespace="busy", instance="c"}', values: 7+5x20}
+      - {series: 'replicatedlog_primary{namespace="idle", instance="d"}', values: 0x20}
+      - {series: 'replicatedlog_end{namespace="idle", instance="d"}', values: 8x20}
+      - {series: 'replicatedlog_committed{namespace="idle", instance="d"}', values: 7x20}
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="ReplicatedLogCommitsNothing", alertstate="firing", severity="critical"})
+        eval_time: 4m
+        exp_samples: [{labels: '{namespace="flapping"}', value: 1}, {labels: '{namespace="stalled"}', value: 1}]
+
   - name: a token is near its end
     interval: 1m
     input_series:

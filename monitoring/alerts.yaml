@@ -40,7 +40,19 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The primary refuses appends"
-          description: "The quorum is lost, or its disk hangs; GET /api/v1/cluster says which: docs/operate/troubleshooting.md#messages-of-nodes"
+          description: "The quorum is lost, its disk hangs, or those of the secondaries are full; GET /api/v1/cluster says which: docs/operate/troubleshooting.md#messages-of-nodes"
+
+      # The second part finds primaries that step down one after the other, each before it counts as stalled.
+      - alert: ReplicatedLogCommitsNothing
+        expr: >-
+          max by (namespace, job) (replicatedlog_stalled_seconds) > 0
+          or max by (namespace, job) (max_over_time((replicatedlog_end - replicatedlog_committed and replicatedlog_primary == 1)[1m:15s])) > 0
+          and sum by (namespace, job) (changes(replicatedlog_committed[1m])) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Entries wait, but the log commits nothing"
+          description: "replicated-log status shows what the secondaries report: docs/operate/troubleshooting.md#the-log-commits-nothing"
 
       # Two epochs are harmless: the primary of the older one has no quorum, and has not heard of the other yet. Two scrapes,
       # as a node that gives a promise and steps down may be seen in between.

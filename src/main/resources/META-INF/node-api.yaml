@@ -85,7 +85,7 @@ paths:
       summary: Ask for a promise in advance
       description: >-
         Called by a node that hears from no primary, before it stands: would this node promise it an epoch? Nothing is
-        stored.
+        stored. With the field keepalive, the call is a ping: both nodes send a report about themselves, as PingJson writes it.
       security:
         - clusterSecret: []
       requestBody:
@@ -212,7 +212,7 @@ components:
 
     Acknowledgement:
       type: object
-      required: [node, end, recordVersion, storeMs, fsyncMs, pauseMs, peersMs]
+      required: [node, end, recordVersion, storeMs, fsyncMs]
       properties:
         node:
           type: string
@@ -233,9 +233,6 @@ components:
           type: string
           description: The version of the list of members that this node has stored; absent if the batch carried none
           examples: ["1795816973241.2"]
-        offersToLead:
-          type: boolean
-          description: True while this node cannot call the primary, but can call a majority; absent otherwise
         recordVersion:
           type: integer
           format: int32
@@ -247,15 +244,7 @@ components:
         fsyncMs:
           type: integer
           format: int32
-          description: The duration of this node's last fsync of entries
-        pauseMs:
-          type: integer
-          format: int32
-          description: How late this node's timer last fired
-        peersMs:
-          type: integer
-          format: int32
-          description: This node's round trip to a majority without the primary; -1 if unknown, as while its calls to the primary are quick
+          description: The duration of this node's last fsync
 
     Question:
       type: object
@@ -300,6 +289,9 @@ components:
           minimum: 1
           description: The epoch
           examples: [2]
+        slow:
+          type: boolean
+          description: True if the primary hands over because it is slow; absent otherwise
 
     ReadIndex:
       type: object

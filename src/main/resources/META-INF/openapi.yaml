@@ -2304,6 +2304,10 @@ components:
           format: int32
           description: The number of appends that wait for their write concern
           examples: [0]
+        stalledSeconds:
+          type: integer
+          format: int64
+          description: The time for which entries have waited without any progress towards a commit; absent for the first seconds
         storage: { $ref: "#/components/schemas/Storage" }
         protect:
           type: array
@@ -2329,7 +2333,7 @@ components:
         slowNodes:
           type: array
           items: { $ref: "#/components/schemas/SlowNode" }
-          description: The members that stay far slower than the others, the primary included; absent for none, and before 0.10.0
+          description: The members that stay far slower than the others, the primary included; absent for none
         caller: { $ref: "#/components/schemas/Caller" }
 
     LeadershipChange:

@@ -42,11 +42,12 @@ function statesOf(cluster, told = null) {
   });
 }
 
-function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends }) {
-  const doing = leader ? `primary, ${readOnlyReason ? 'refuses' : 'accepts'} appends` : 'becoming the primary';
+function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends, stalledSeconds }) {
+  const accepts = stalledSeconds ? 'commits no' : 'accepts';
+  const doing = leader ? `primary, ${readOnlyReason ? 'refuses' : accepts} appends` : 'becoming the primary';
   return {
     url, isSelf: true, holds: storage.durable,
-    state: storage.failure ? 'bad' : readOnlyReason ? 'warn' : 'good',
+    state: storage.failure || stalledSeconds ? 'bad' : readOnlyReason ? 'warn' : 'good',
     says: storage.failure ?? doing + (waitingAppends ? `; ${number.format(waitingAppends)} appends wait` : ''),
   };
 }

@@ -16,14 +16,15 @@ export function drawPrimary({ primary, leadership: [last], epoch, quorum, nodes,
 
 /**
  * Sums up the health of the log, for the header. A problem of the nodes comes first.
- * @param {{ primary?: string, readOnlyReason?: string }} cluster
+ * @param {{ primary?: string, readOnlyReason?: string, stalledSeconds?: number }} cluster
  * @param {{ url: string, state: string }[]} nodes
  * @param {import('./consumer-health.js').Health | null} consumers
  */
-export function drawHealth({ primary, readOnlyReason }, nodes, consumers) {
+export function drawHealth({ primary, readOnlyReason, stalledSeconds }, nodes, consumers) {
   const ill = nodes.filter(({ state }) => state === 'bad' || state === 'warn');
   const isKnown = consumers && nodes.every(({ state }) => state !== 'unknown');
   if (!primary || readOnlyReason) showHealth({ state: 'bad', text: primary ? 'Read-only' : 'No primary' });
+  else if (stalledSeconds) showHealth({ state: 'bad', text: 'Commits nothing' });
   else if (ill.length > 0) showHealth({ state: 'warn', text: `${ill.map(({ url }) => host(url)).join(', ')} ${ill.length === 1 ? 'is' : 'are'} not healthy` });
   else showHealth(isKnown ? consumers : { state: 'soft', text: 'Checking …' });
 }
@@ -34,9 +35,10 @@ function showHealth({ state, text, href = '#cluster', title = '' }) {
 }
 
 /** Shows the problems that the node reports. */
-export function drawTrouble({ url, primary, members, readOnlyReason, mayBeLost }) {
+export function drawTrouble({ url, primary, members, readOnlyReason, stalledSeconds, mayBeLost }) {
   const why = `Appends are refused${readOnlyReason ? `: ${readOnlyReason}` : ''}`;
   if (!primary) warn('No primary', why, members.filter((other) => other !== url));
+  else if (stalledSeconds && !readOnlyReason) warn('The log commits nothing', `Entries have waited for ${stalledSeconds} s without progress`, []);
   else warn(readOnlyReason ? 'Read-only' : '', why, []);
   document.body.classList.remove('stale');
   $('may-be-lost').hidden = !mayBeLost;

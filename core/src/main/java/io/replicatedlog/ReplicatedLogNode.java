@@ -8,6 +8,7 @@ import io.replicatedlog.erasure.Eraser;
 import io.replicatedlog.erasure.ErasureRequests;
 import io.replicatedlog.erasure.Expiry;
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
 import io.replicatedlog.idempotency.IdempotencyWindow;
@@ -27,7 +28,6 @@ import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.ReplicationProgress;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogReads;
@@ -46,7 +46,6 @@ import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfig.Failover;
 import io.replicatedlog.settings.StreamRules;
-import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.IndexLimits;
@@ -63,6 +62,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -187,8 +187,12 @@ public final class ReplicatedLogNode {
         /** The client for calls to a member. */
         Peer peer(Member member);
 
-        /** Asks a member whether it is alive. */
-        Heartbeats.Probe heartbeat(Member member);
+        /**
+         * Asks a member whether it is alive.
+         *
+         * @param identify takes the node id in an answer, and returns a miss if it is that of another member
+         */
+        Heartbeats.Probe heartbeat(Member member, Function<UUID, Optional<Miss>> identify);
     }
 
     /** Told what a node does, for metrics and for clients that follow the primary. Must not wait. */
@@ -251,12 +255,13 @@ public final class ReplicatedLogNode {
                 List.of(), storage.committed(), runtime.threads().answers());
         primaryLog = newPrimaryLog(stores.led(log), stores.led(storage.identity()));
 
+        ids = new NodeIds(self, storage.identity().load().node());
         heartbeats = new Heartbeats(
-                connections::heartbeat,
+                member -> connections.heartbeat(
+                        member, id -> ids.claim(member, id).map(Miss::ofWrongNode)),
                 config.heartbeatPeriodMs(),
                 runtime.scheduler(),
                 heartbeat -> replication().onHeartbeat(heartbeat));
-        ids = new NodeIds(self, storage.identity().load().node());
         replication = newReplication(connections);
         AppendDeadlines deadlines = new AppendDeadlines(pending, runtime.scheduler(), runtime.clock());
         Confirmations confirmations = new Confirmations(
@@ -377,16 +382,6 @@ public final class ReplicatedLogNode {
                     public void moved() {
                         ReplicatedLogNode.this.moved();
                     }
-
-                    @Override
-                    public NodeTimes times(int storeMs) {
-                        return leadership().reachability().times(storeMs);
-                    }
-
-                    @Override
-                    public boolean offersToReplace(Epoch epoch) {
-                        return leadership().reachability().offersToReplace(epoch);
-                    }
                 },
                 runtime.random(),
                 new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()),
@@ -418,6 +413,7 @@ public final class ReplicatedLogNode {
                         ids,
                         heartbeats,
                         new QuorumWatch(config.quorum(), readOnlyMode),
+                        member -> leadership().isFull(member),
                         readOnlyMode,
                         runtime.clock(),
                         runtime.scheduler(),
@@ -462,7 +458,7 @@ public final class ReplicatedLogNode {
                     public void forced(long entries, long nanos) {
                         moved();
                         replication.forced();
-                        replication.speeds().noteOwn(SlowNode.Cause.DISK, nanos / 1_000_000);
+                        replica.fsyncs().took(nanos / 1_000_000);
                         listener.forced(entries, nanos);
                     }
 
@@ -485,12 +481,16 @@ public final class ReplicatedLogNode {
                         config.failover() == Failover.AUTOMATIC,
                         config.replacesSlowPrimary(),
                         config.electionTimeoutMs(),
+                        config.requestTimeoutMs(),
                         bounds.maxBatchBytes()),
                 new Leadership.Parts(
                         storage.log(),
                         identity,
                         new RecoveryPermission(config.recoveryAnswers(), storage.disk()),
                         liveness::failure,
+                        storage::hasRoom,
+                        () -> storage.divergence().cause().isPresent(),
+                        ids,
                         replica,
                         primaryLog,
                         replication,
@@ -508,7 +508,6 @@ public final class ReplicatedLogNode {
     /** Takes part in the cluster from now on; called once. */
     public void start() {
         leadership.start();
-        leadership.reachability().start();
         runtime.scheduler()
                 .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         retention.ifPresent(trim -> runtime.scheduler()

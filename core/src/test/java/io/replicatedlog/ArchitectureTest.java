@@ -23,15 +23,15 @@ class ArchitectureTest {
                 idempotency: fatal runtime time
                 streams: fatal reading time
                 heartbeat: fatal protocol runtime time
-                speed: heartbeat protocol time
+                speed: heartbeat protocol
                 storage: fatal protocol reading runtime settings time
                 secondary: fatal protocol reading storage time
-                primary: fatal heartbeat idempotency protocol reading runtime speed storage streams time tracing
+                primary: fatal heartbeat idempotency protocol reading runtime storage streams time tracing
                 consumers: fatal primary reading runtime streams time
                 retention: fatal primary runtime settings storage time
                 erasure: fatal primary reading retention runtime settings storage streams time
                 election: fatal heartbeat primary protocol reading runtime secondary speed storage time
-                .: election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings speed storage streams time tracing
+                .: election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings storage streams time tracing
                 """);
     }
 

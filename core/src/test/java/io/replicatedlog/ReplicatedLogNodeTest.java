@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.Append;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,7 +178,7 @@ class ReplicatedLogNodeTest {
         }
 
         @Override
-        public Heartbeats.Probe heartbeat(Member member) {
+        public Heartbeats.Probe heartbeat(Member member, Function<UUID, Optional<Miss>> identify) {
             return () -> new CompletableFuture<>();
         }
     }

@@ -5,15 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.fatal.BrokenClasses;
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.Handover;
+import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
+import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.VoteRequest;
@@ -361,8 +363,13 @@ final class ChannelPeer implements Peer {
     }
 
     @Override
-    public CompletionStage<Void> startElection(Epoch over) {
-        return single.startElection(over);
+    public CompletionStage<NodeReport> ping(Ping ping) {
+        return single.ping(ping);
+    }
+
+    @Override
+    public CompletionStage<Void> startElection(Handover handover) {
+        return single.startElection(handover);
     }
 
     @Override

@@ -23,9 +23,10 @@ import java.util.UUID;
  * 24  int64   refill
  * 32  int64   epoch of the members' version; -1 without members
  * 40  int64   counter of the members' version
- * 48  uint8   1 if the node offers to lead
+ * 48  uint8   0
  * 49  uint8   the newest version of records that the node reads
- * 50  int32   storeMs, fsyncMs, pauseMs and peersMs of {@link NodeTimes}
+ * 50  int32   storeMs and fsyncMs of {@link NodeTimes}
+ * 58  int32   0 and -1
  * </pre>
  */
 public final class Frames {
@@ -77,12 +78,12 @@ public final class Frames {
                 .putLong(answer.refill())
                 .putLong(members.epoch())
                 .putLong(members.counter())
-                .put((byte) (answer.offersToLead() ? 1 : 0))
+                .put((byte) 0)
                 .put((byte) RecordFormat.VERSION)
                 .putInt(times.storeMs())
                 .putInt(times.fsyncMs())
-                .putInt(times.pauseMs())
-                .putInt(times.peersMs())
+                .putInt(0)
+                .putInt(-1)
                 .array();
     }
 
@@ -96,7 +97,6 @@ public final class Frames {
                 in.getLong(),
                 in.getLong(),
                 Optional.of(new Members.Version(in.getLong(), in.getLong())).filter(version -> version.epoch() >= 0),
-                in.get() == 1,
-                new NodeTimes(in.position(TIMES_AT).getInt(), in.getInt(), in.getInt(), in.getInt()));
+                new NodeTimes(in.position(TIMES_AT).getInt(), in.getInt()));
     }
 }

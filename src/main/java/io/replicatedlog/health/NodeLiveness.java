@@ -1,5 +1,6 @@
 package io.replicatedlog.health;
 
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.Liveness;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -9,7 +10,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 
 /**
  * The liveness check, {@code /health/live}: down while {@link Liveness} has a failure. The primary's heartbeats read
- * it, with the fingerprints of {@link NodeRules}.
+ * it, with the node's id and the fingerprints of {@link NodeRules}.
  */
 @org.eclipse.microprofile.health.Liveness
 @ApplicationScoped
@@ -21,11 +22,15 @@ public class NodeLiveness implements HealthCheck {
     @Inject
     private Liveness liveness;
 
+    @Inject
+    private IdentityStore identity;
+
     @Override
     public HealthCheckResponse call() {
         var response = HealthCheckResponse.named(Liveness.CHECK_NAME)
                 .status(liveness.failure().isEmpty());
         liveness.failure().ifPresent(why -> response.withData("reason", why));
+        response.withData(Liveness.NODE_ID, identity.load().node().toString());
         rules.own().forEach(response::withData);
         return response.build();
     }

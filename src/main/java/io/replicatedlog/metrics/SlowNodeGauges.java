@@ -3,7 +3,7 @@ package io.replicatedlog.metrics;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 import static java.util.stream.Collectors.toMap;
 
-import io.replicatedlog.primary.Replication;
+import io.replicatedlog.election.Leadership;
 import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.Priority;
@@ -27,7 +27,7 @@ public class SlowNodeGauges {
     private MetricRegistry registry;
 
     @Inject
-    private Replication replication;
+    private Leadership leadership;
 
     @Inject
     private NodeThreads threads;
@@ -37,7 +37,7 @@ public class SlowNodeGauges {
                 new ChangingGauges(registry, Map.of(NAME, "1 while the member stays far slower than the others"));
         threads.every(
                 PERIOD_MS,
-                () -> gauges.publish(replication.slowNodes().stream().collect(toMap(SlowNodeGauges::id, slow -> 1))));
+                () -> gauges.publish(leadership.slowNodes().stream().collect(toMap(SlowNodeGauges::id, slow -> 1))));
     }
 
     private static MetricID id(SlowNode slow) {

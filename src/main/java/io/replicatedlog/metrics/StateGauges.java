@@ -167,6 +167,10 @@ public class StateGauges {
                 "replicatedlog.last.failover.seconds",
                 "The time without a primary before this node last replaced another one; 0 if it never did",
                 () -> leadership.history().lastGapMs().orElse(0) / 1000.0);
+        gauge(
+                "replicatedlog.stalled.seconds",
+                "The time for which entries have waited at this primary without any progress; 0 for the first seconds",
+                () -> leadership.stalledMs() / 1000.0);
         gauge("replicatedlog.waiting.appends", "Appends waiting for their write concern", () -> pending.size());
         gauge(
                 "replicatedlog.read.only",

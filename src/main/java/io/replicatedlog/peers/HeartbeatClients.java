@@ -12,9 +12,11 @@ import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Sends heartbeats to other nodes with MicroProfile REST clients. Thread-safe. */
@@ -38,28 +40,46 @@ public final class HeartbeatClients implements AutoCloseable {
         clients.values().forEach(HeartbeatClient::close);
     }
 
-    /** Creates the probe of a member. */
-    public Heartbeats.Probe probe(Member member) {
-        HeartbeatClient client = clients.computeIfAbsent(
+    /**
+     * Creates the probe of a member.
+     *
+     * @param identify returns a miss if a node id is that of another member
+     */
+    public Heartbeats.Probe probe(Member member, Function<UUID, Optional<Miss>> identify) {
+        client(member);
+        return () -> CompletableFuture.completedFuture(untraced(() -> ask(member, identify)));
+    }
+
+    private HeartbeatClient client(Member member) {
+        return clients.computeIfAbsent(
                 member,
                 any -> RestClients.open(
                         HeartbeatClient.class,
                         member.url(),
                         config.requestTimeoutMs(),
                         config.access().tls()));
-        return () -> CompletableFuture.completedFuture(untraced(() -> ask(member, client)));
     }
 
     /** Empty if the member is alive. A status other than 503 may be that of a proxy whose call timed out. */
-    private Optional<Miss> ask(Member member, HeartbeatClient client) {
+    private Optional<Miss> ask(Member member, Function<UUID, Optional<Miss>> identify) {
+        HeartbeatClient client = client(member);
         try {
             Optional<JsonObject> ofNode = client.live().getJsonArray("checks").getValuesAs(JsonObject.class).stream()
                     .filter(check -> Liveness.CHECK_NAME.equals(check.getString("name", "")))
                     .findAny();
-            ofNode.ifPresent(check -> reported.accept(member, data(check)));
-            return ofNode.isPresent()
-                    ? Optional.empty()
-                    : Optional.of(new Miss("no node of a replicated log answers at this URL yet", true));
+            if (ofNode.isEmpty()) {
+                return Optional.of(new Miss("no node of a replicated log answers at this URL yet", true));
+            }
+            Map<String, String> data = data(ofNode.get());
+            Optional<Miss> wrongNode = Optional.ofNullable(data.get(Liveness.NODE_ID))
+                    .map(UUID::fromString)
+                    .flatMap(identify);
+            if (wrongNode.isEmpty()) {
+                reported.accept(member, data);
+            } else if (clients.remove(member, client)) {
+                client.close();
+            }
+            return wrongNode;
         } catch (WebApplicationException e) {
             try (Response answer = e.getResponse()) {
                 boolean isDown = answer.getStatus() == Response.Status.SERVICE_UNAVAILABLE.getStatusCode();

@@ -64,6 +64,18 @@ public interface PeerClient extends AutoCloseable {
     JsonObject requestPreVote(JsonObject request);
 
     /**
+     * Exchanges reports with the node, at the path of pre-votes.
+     *
+     * @return its report
+     * @throws jakarta.ws.rs.WebApplicationException if the status is an error; the caller closes its response
+     */
+    @POST
+    @Path("/question")
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Timeout
+    JsonObject ping(JsonObject ping);
+
+    /**
      * Transfers leadership: the node starts an election.
      *
      * @return an empty object
@@ -73,7 +85,7 @@ public interface PeerClient extends AutoCloseable {
     @Path("/stand")
     @Consumes(MediaType.APPLICATION_JSON)
     @Timeout
-    JsonObject startElection(JsonObject currentEpoch);
+    JsonObject startElection(JsonObject handover);
 
     /**
      * Requests the read index from the primary.

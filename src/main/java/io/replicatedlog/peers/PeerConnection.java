@@ -1,13 +1,16 @@
 package io.replicatedlog.peers;
 
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.Handover;
+import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
+import io.replicatedlog.protocol.Ping;
+import io.replicatedlog.protocol.PingJson;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.VoteRequest;
@@ -69,8 +72,14 @@ public final class PeerConnection implements Peer, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Void> startElection(Epoch over) {
-        JsonObject json = WireJson.write(over);
+    public CompletionStage<NodeReport> ping(Ping ping) {
+        JsonObject json = PingJson.write(ping);
+        return complete(PingJson.response(Tracing.untraced(() -> call(() -> client.ping(json))), url));
+    }
+
+    @Override
+    public CompletionStage<Void> startElection(Handover handover) {
+        JsonObject json = WireJson.write(handover);
         Tracing.untraced(() -> call(() -> client.startElection(json)));
         return complete(null);
     }

@@ -5,6 +5,7 @@ import io.replicatedlog.channel.Channels;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.LastContact;
+import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
@@ -42,6 +43,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Runs the {@link ReplicatedLogNode} of this server on the platform. It submits a task for each secondary to the
@@ -163,8 +165,8 @@ public class ReplicationBean {
             }
 
             @Override
-            public Heartbeats.Probe heartbeat(Member member) {
-                return heartbeats.probe(member);
+            public Heartbeats.Probe heartbeat(Member member, Function<UUID, Optional<Miss>> identify) {
+                return heartbeats.probe(member, identify);
             }
         };
     }
@@ -204,7 +206,7 @@ public class ReplicationBean {
                 .filter(opened::add)
                 .forEach(member -> threads.execute(() -> {
                     peers.peer(member);
-                    heartbeats.probe(member).ask();
+                    heartbeats.probe(member, any -> Optional.empty()).ask();
                 }));
     }
 

@@ -28,6 +28,7 @@ import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.Acknowledgement;
+import io.replicatedlog.protocol.Handover;
 import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
@@ -263,13 +264,16 @@ class OpenApiTest {
                 "Question",
                 WireJson.write(preVote),
                 WireJson.write(new PreVoteRequest(id, url, Optional.empty(), 3, 4, Optional.empty())));
-        assertDescribes("Epoch", WireJson.write(currentEpoch), WireJson.write(currentEpoch));
+        assertDescribes(
+                "Epoch",
+                WireJson.write(new Handover(currentEpoch, true)),
+                WireJson.write(new Handover(currentEpoch, false)));
         ReadIndex index = new ReadIndex(currentEpoch, 4);
         assertDescribes("ReadIndex", WireJson.write(index), WireJson.write(index));
         assertDescribes(
                 "Acknowledgement",
                 parse(WireJson.write(
-                        new Acknowledgement(id, 4, 5, MEMBERS.map(Members::version), true, new NodeTimes(6, 7, 8, 9)))),
+                        new Acknowledgement(id, 4, 5, MEMBERS.map(Members::version), new NodeTimes(6, 7)))),
                 parse(WireJson.write(new Acknowledgement(id, 4, 0))));
     }
 

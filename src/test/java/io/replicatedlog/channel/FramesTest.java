@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FramesTest {
 
     private static final Acknowledgement FULL =
-            new Acknowledgement(new UUID(1, 2), 3, 4, Optional.of(new Members.Version(5, 6)), true, NodeTimes.NONE);
+            new Acknowledgement(new UUID(1, 2), 3, 4, Optional.of(new Members.Version(5, 6)), NodeTimes.NONE);
 
-    private static final Acknowledgement TIMED = FULL.with(true, new NodeTimes(7, 8, 9, NodeTimes.UNKNOWN));
+    private static final Acknowledgement TIMED = FULL.with(new NodeTimes(7, 8));
 
     /** Nodes of different releases share this format. */
     @Test
@@ -33,8 +33,8 @@ class FramesTest {
         Frames.write(out, Frames.of(TIMED));
 
         assertThat(HexFormat.of().formatHex(out.toByteArray()))
-                .isEqualTo("00000042" + "%016x".repeat(6).formatted(1, 2, 3, 4, 5, 6) + "0103"
-                        + "%08x".repeat(4).formatted(7, 8, 9, -1));
+                .isEqualTo("00000042" + "%016x".repeat(6).formatted(1, 2, 3, 4, 5, 6) + "0003"
+                        + "%08x".repeat(4).formatted(7, 8, 0, -1));
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -58,7 +59,7 @@ class RecordedChannelTest {
         assertThat(List.of(frames('>').get(0), frames('<').get(0))).containsOnly(Samples.frames(new byte[0]));
     }
 
-    /** A later release may write more behind an acknowledgement. */
+    /** The last eight bytes of an acknowledgement have the times that pings now carry. */
     @Test
     void shouldReadAndWriteTheFrames() throws IOException {
         assertThat(frames('>'))
@@ -66,7 +67,8 @@ class RecordedChannelTest {
         assertThat(frames('<').stream().skip(1))
                 .isNotEmpty()
                 .allSatisfy(frame -> assertThat(Frames.of(Frames.acknowledgement(content(frame))))
-                        .startsWith(content(frame)));
+                        .hasSameSizeAs(content(frame))
+                        .startsWith(Arrays.copyOf(content(frame), 58)));
     }
 
     /** Writing what was read would not show two fields that have changed places. */

@@ -3,7 +3,7 @@ package io.replicatedlog.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.api.append.SampleCluster;
-import io.replicatedlog.primary.Replication;
+import io.replicatedlog.election.Leadership;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ class SlowNodeGaugesTest {
         cluster.primary
                 .beans
                 .with(MetricRegistry.class, registry())
-                .with(Replication.class, cluster.primary.node.replication())
+                .with(Leadership.class, cluster.primary.node.leadership())
                 .get(SlowNodeGauges.class)
                 .start(null);
         MetricID series =

@@ -54,6 +54,12 @@ final class Election {
     /** Members whose last vote request has ended in any other way than by a timeout. */
     private final Set<Member> settled = new HashSet<>();
 
+    /** Members whose votes are requested only once the others have proved too few. */
+    private final Set<Member> spared = new HashSet<>();
+
+    /** The member whose log this node is copying. */
+    private Optional<Member> source = Optional.empty();
+
     private boolean isDecided;
     private boolean isFutile;
     private boolean isOver;
@@ -69,6 +75,9 @@ final class Election {
 
         /** A member has refused its vote. */
         void refused(ReplicationRefusedException refusal);
+
+        /** A fetch of a member's log has timed out. */
+        default void timedOut(Member source) {}
 
         /** The election is won or lost. */
         void ended(Election election, Result result);
@@ -120,12 +129,17 @@ final class Election {
         return tally.grantedBy();
     }
 
+    /** Does without the votes of these members until the election is {@link #late}. */
+    synchronized void spare(List<Member> members) {
+        spared.addAll(members);
+    }
+
     /** Requests the missing votes, except those already requested. Called periodically. */
     void requestVotes() {
         for (Member member : tally.missing()) {
             boolean isNew;
             synchronized (this) {
-                isNew = !isOver && !isDecided && requested.add(member);
+                isNew = !isOver && !isDecided && !spared.contains(member) && requested.add(member);
             }
             if (isNew) {
                 environment.executor().execute(() -> requestVote(member));
@@ -134,8 +148,11 @@ final class Election {
         decide();
     }
 
-    /** The time to answer is over: the number of votes that an operator has configured is enough now. */
+    /** The time to answer is over: every member is asked, and the number of votes that an operator has configured is enough now. */
     void late() {
+        synchronized (this) {
+            spared.clear();
+        }
         tally.late();
         decide();
     }
@@ -187,6 +204,7 @@ final class Election {
             boolean isFinal = tally.missing().isEmpty() && voters.sufficient().isEmpty();
             decision = tally.decide(environment.ids().get());
             isDecided = decision instanceof VoteTally.Win;
+            source = decision instanceof VoteTally.Win win ? win.source() : Optional.empty();
             isFutile = isFinal && !isDecided;
             waitsFor = decision instanceof VoteTally.Wait wait ? wait.why() : waitsFor;
         }
@@ -235,7 +253,13 @@ final class Election {
                         epoch,
                         log,
                         replica,
-                        peers.apply(source)::records,
+                        (from, previousEpoch, bytes) -> Failure.staged(
+                                        () -> peers.apply(source).records(from, previousEpoch, bytes))
+                                .whenComplete((page, failure) -> {
+                                    if (failure != null && Failure.isTimeout(Failure.unwrap(failure))) {
+                                        listener.timedOut(source);
+                                    }
+                                }),
                         decision.position(),
                         fetchSizes.apply(source),
                         environment.executor(),
@@ -282,7 +306,11 @@ final class Election {
 
     /** Returns whether a member may still be storing its vote. */
     synchronized boolean awaitsVoteOf(Member member) {
-        return !settled.contains(member);
+        return !settled.contains(member) && !spared.contains(member);
+    }
+
+    synchronized Optional<Member> source() {
+        return source;
     }
 
     /** The current or last reason to wait. */

@@ -10,11 +10,11 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.time.Clock;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -38,8 +38,10 @@ import java.util.random.RandomGenerator;
  *   <li>A primary that cannot continue steps down, or transfers its leadership (thesis, section 3.10).
  * </ol>
  *
+ * <p>The node is always in one {@link State}: following, pre-voting, storing its own vote, a candidate, or leading.
+ *
  * <p>Raft assumes that an fsync and a call take much less than the election timeout. No rule here does: a node that waits for a disk or a
- * link sends {@link Keepalives}, and the timers of the others run only while nobody is working on an epoch.
+ * link claims its epoch in {@link Pings}, and the timers of the others run only while nobody is working on an epoch.
  *
  * <p>Thread-safe: its own monitor guards all changes of fields. Under the monitor, no method waits, logs, or calls a listener, the
  * disk or another node. So a caller may hold any lock, except that of a {@link PreVote} or an {@link Election}. Times
@@ -47,29 +49,23 @@ import java.util.random.RandomGenerator;
  */
 final class ElectionRules {
 
-    private static final int TICKS_PER_TIMEOUT = 8;
-
-    /** The turns of the candidates in one election time-out. A turn is long enough for a pre-vote and the next call. */
-    private static final int TURNS_PER_TIMEOUT = 16;
-
-    /** After so many refused probes of one primary, whose heartbeats have continued, only silence starts a probe. */
-    private static final int MAX_REFUSED_PROBES = 3;
-
     /** A fail-over that takes more election time-outs than this has met an obstacle. */
     private static final int TIMEOUTS_OF_FAIL_OVER = 10;
 
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     private static final Step WAIT = new Wait();
+    private static final State FOLLOWING = new Following();
 
     private final Leadership.Settings settings;
     private final long timeoutMs;
-    private final Supplier<Optional<Members>> members;
-    private final Supplier<Optional<URI>> lastPrimary;
-    private final Supplier<OptionalInt> sufficientVotes;
-    private final LongSupplier fsyncMs;
+    private final Facts facts;
+    private final ElectionTimer timer;
     private final Clock clock;
     private final RandomGenerator random;
+
+    /** Volatile, because each append reads it. */
+    private volatile State state = FOLLOWING;
 
     /** The highest epoch that this node has learned of in this process. Never falls. */
     private long highestEpoch;
@@ -86,28 +82,6 @@ final class ElectionRules {
     /** The last time at which another node answered that it has a primary; before that, the start of the process. */
     private long primaryReportedMs;
 
-    /** The start of the election timer. Each heartbeat moves it. */
-    private long timerStartMs;
-
-    /** The time from {@link #timerStartMs} until the election timer expires. */
-    private long timerLengthMs;
-
-    /** The number of heartbeats so far. */
-    private long heartbeats;
-
-    /** Set while a probe of the primary is under way; there is at most one. */
-    private boolean isProbing;
-
-    /** The epoch of the last probed primary, and the number of probes in a row that it has refused. */
-    private Epoch probedEpoch;
-
-    private int refusedProbes;
-
-    /** The epoch whose primary would have granted the last probe as a pre-vote, and the time of that; else {@code null}. */
-    private Epoch withoutQuorum;
-
-    private long withoutQuorumMs;
-
     /** Set from a heartbeat until a pre-vote was repeated early. */
     private boolean mayAskAgain;
 
@@ -122,33 +96,7 @@ final class ElectionRules {
     /** The time of the last vote, for this node or another one. */
     private long votedMs = LONG_AGO;
 
-    /** The time of this node's last tick as the primary. Volatile, as the next field, because each append reads it. */
-    private volatile long ledMs = LONG_AGO;
-
-    /** The end of the time after a pause in which a primary may be deposed without knowing it. */
-    private volatile long inDoubtUntilMs = LONG_AGO;
-
-    /** The pre-vote under way, or {@code null}. Never set together with {@link #election}. */
-    private PreVote preVote;
-
-    /** The election under way, or {@code null}. This node is a candidate while the field is set. */
-    private Election election;
-
-    /** The start time of the pre-vote or the election. */
-    private long startedMs;
-
-    /** Set from the decision to start an election until this node's own vote is on disk. The node is a candidate already. */
-    private boolean isStoringOwnVote;
-
-    /** The epoch of this node's last candidacy, and the time at which it began to store its vote for that. */
-    private long ownEpoch;
-
-    private long ownEpochMs;
-
-    /** The start of the election, or the last time at which a member proved to be still working on its vote. */
-    private long voteAwaitedMs;
-
-    /** The node with this node's last vote or keepalive, and the time of that; {@code null} after a heartbeat. */
+    /** The node with this node's last vote, or the last one that has claimed an epoch, and the time of that; {@code null} after a heartbeat. */
     private UUID supported;
 
     private long supportedMs;
@@ -159,18 +107,46 @@ final class ElectionRules {
     /** Set once the process is stopping: this node starts no election from then on. */
     private boolean isStopping;
 
-    /** A reason to ask whether the primary's process has ended. */
-    enum Suspicion {
-        /** A tick, which looks for silence. */
-        TICK,
-        /** The primary has refused or closed a connection of this node. */
-        CONNECTION,
-        /** Another node asks for a pre-vote. */
-        PRE_VOTE
-    }
+    private sealed interface State {}
 
-    /** @param heartbeats their number at the start of the probe */
-    record Probe(Epoch epoch, long heartbeats, Suspicion suspicion) {}
+    /** This node has a primary, or waits for its timer. */
+    private record Following() implements State {}
+
+    private record PreVoting(PreVote preVote, long startedMs) implements State {}
+
+    /**
+     * From the decision to start an election until this node's own vote is on disk.
+     *
+     * @param isRequested whether a primary or an operator has asked for the election
+     * @param epoch 0 until it is chosen
+     */
+    private record StoringVote(boolean isRequested, long epoch, long sinceMs) implements State {}
+
+    /**
+     * @param claimsUntilMs see {@link #holdsOffRivals}
+     * @param voteAwaitedMs the start of the election, or the last time at which a member proved to be still working on its vote
+     */
+    private record Candidate(boolean isRequested, Election election, long claimsUntilMs, long voteAwaitedMs)
+            implements State {}
+
+    /** @param inDoubtUntilMs the end of the time after a pause in which this primary may be deposed without knowing it */
+    private record Leading(long tickMs, long inDoubtUntilMs) implements State {}
+
+    /**
+     * What the rules read about this node. None of these may wait.
+     *
+     * @param members the newest known members
+     * @param lastPrimary the primary that this node has followed last
+     * @param sufficientVotes the number of votes that an operator has declared sufficient
+     * @param fsyncMs the time of this node's last fsync
+     */
+    record Facts(
+            Supplier<Optional<Members>> members,
+            Supplier<Optional<URI>> lastPrimary,
+            Supplier<OptionalInt> sufficientVotes,
+            LongSupplier fsyncMs,
+            BooleanSupplier hasRoom,
+            Peers peers) {}
 
     /** A decision, which the caller carries out without the monitor. */
     sealed interface Step {}
@@ -201,26 +177,11 @@ final class ElectionRules {
      */
     record ContinueElection(Election election, long startedMs, boolean isLate) implements Step {}
 
-    /**
-     * @param members the newest known members; must take no lock
-     * @param lastPrimary the primary that this node has followed last; must take no lock
-     * @param sufficientVotes the number of votes that an operator has declared sufficient; must take no lock
-     * @param fsyncMs the time of this node's last fsync; must take no lock
-     */
-    ElectionRules(
-            Leadership.Settings settings,
-            Supplier<Optional<Members>> members,
-            Supplier<Optional<URI>> lastPrimary,
-            Supplier<OptionalInt> sufficientVotes,
-            LongSupplier fsyncMs,
-            Clock clock,
-            RandomGenerator random) {
+    ElectionRules(Leadership.Settings settings, Facts facts, Clock clock, RandomGenerator random) {
         this.settings = settings;
         this.timeoutMs = settings.timeoutMs();
-        this.members = members;
-        this.lastPrimary = lastPrimary;
-        this.sufficientVotes = sufficientVotes;
-        this.fsyncMs = fsyncMs;
+        this.facts = facts;
+        this.timer = new ElectionTimer(settings, facts, clock);
         this.clock = clock;
         this.random = random;
         this.processStartMs = clock.nowMs();
@@ -236,15 +197,19 @@ final class ElectionRules {
     synchronized Step next(boolean isHealthy) {
         if (!isHealthy) {
             giveUp();
-            restartTimer(timeoutMs + turnMs());
+            timer.restart(timeoutMs + timer.turnMs());
             return WAIT;
         }
-        if (election != null) {
-            return new ContinueElection(election, voteAwaitedMs, clock.nowMs() - voteAwaitedMs >= timeoutMs);
+        if (state instanceof Leading) {
+            steppedDown();
+        }
+        if (state instanceof Candidate candidate) {
+            long sinceMs = candidate.voteAwaitedMs();
+            return new ContinueElection(candidate.election(), sinceMs, clock.nowMs() - sinceMs >= timeoutMs);
         }
         dropPreVoteIfTooEarly();
-        if (preVote != null) {
-            return countPreVotes(preVote, clock.nowMs() - startedMs >= timeoutMs);
+        if (state instanceof PreVoting asking) {
+            return countPreVotes(asking.preVote(), clock.nowMs() - asking.startedMs() >= timeoutMs);
         }
         return isPreVoteDue() && startsElections()
                 ? voters().<Step>map(StartPreVote::new).orElse(WAIT)
@@ -281,8 +246,9 @@ final class ElectionRules {
 
     /** Ends an attempt that has not requested votes yet. */
     private void dropCandidacy() {
-        preVote = null;
-        isStoringOwnVote = false;
+        if (state instanceof PreVoting || state instanceof StoringVote) {
+            state = FOLLOWING;
+        }
     }
 
     /** The number of elections since the last call that were neither won nor lost, because something else has ended them. */
@@ -294,20 +260,15 @@ final class ElectionRules {
 
     /** @return whether this call has ended an election */
     private boolean giveUpBelow(long epoch) {
-        boolean isLower = election != null && election.epoch() < epoch;
-        if (isLower) {
-            abandoned += election.giveUp() ? 1 : 0;
-            election = null;
+        if (state instanceof Candidate candidate && candidate.election().epoch() < epoch) {
+            abandoned += candidate.election().giveUp() ? 1 : 0;
+            state = FOLLOWING;
+            return true;
         }
-        return isLower;
+        return false;
     }
 
     // --- 2. A node stays a secondary while it receives heartbeats
-
-    /** The time between two ticks. A primary sends heartbeats at its ticks, so one lost heartbeat starts no election. */
-    long tickMs() {
-        return Math.max(1, timeoutMs / TICKS_PER_TIMEOUT);
-    }
 
     /**
      * Records a heartbeat of the primary that this node follows already. Called for each batch: must stay cheap.
@@ -315,7 +276,8 @@ final class ElectionRules {
      * @return {@code false}, without a change, if this node must {@link #follow} the primary first
      */
     synchronized boolean heartbeat(Epoch currentEpoch) {
-        boolean isFollowing = currentEpoch.equals(followed) && preVote == null && election == null;
+        boolean isFollowing =
+                currentEpoch.equals(followed) && !(state instanceof PreVoting || state instanceof Candidate);
         if (isFollowing) {
             recordHeartbeat(currentEpoch);
         }
@@ -324,10 +286,9 @@ final class ElectionRules {
 
     private void recordHeartbeat(Epoch currentEpoch) {
         followed = currentEpoch;
-        timerStartMs = clock.nowMs();
-        heartbeatMs = OptionalLong.of(timerStartMs);
+        timer.restart();
+        heartbeatMs = OptionalLong.of(clock.nowMs());
         lastPrimaryMs = heartbeatMs;
-        heartbeats++;
         mayAskAgain = true;
         hasLost = false;
         lacksMajority = false;
@@ -335,19 +296,21 @@ final class ElectionRules {
     }
 
     /**
-     * Records one of the {@link Keepalives}. That of the followed primary is a heartbeat. Any other is from a candidate, or from a
+     * Records a ping that claims an epoch. That of the followed primary is a heartbeat. Any other is from a candidate, or from a
      * primary whose first batch this node has not stored yet; the sender gets another election timeout.
      *
      * @param epoch not below this node's own
      */
-    synchronized void keepalive(UUID sender, long epoch) {
+    synchronized void claimed(UUID sender, long epoch) {
         if (followed != null && followed.number() == epoch) {
             recordHeartbeat(followed);
         } else {
             support(sender);
         }
-        preVote = null;
-        restartTimer(timeoutMs + turnMs());
+        if (state instanceof PreVoting) {
+            state = FOLLOWING;
+        }
+        timer.restart(timeoutMs + timer.turnMs());
     }
 
     /** Lets a node work on its epoch for one election timeout, in which this node grants no pre-vote to a rival. */
@@ -358,12 +321,12 @@ final class ElectionRules {
 
     /** Returns whether this node is a candidate itself, or supports another node than this one. */
     synchronized boolean awaitsAnotherThan(UUID candidate) {
-        return holdsOffRivals(ownEpoch) || isSupporting() && !supported.equals(candidate);
+        return holdsOffRivals() || isSupporting() && !supported.equals(candidate);
     }
 
     /** Returns whether this node, or one that it supports, is working on a new epoch. */
     synchronized boolean awaitsElection() {
-        return holdsOffRivals(ownEpoch) || isSupporting();
+        return holdsOffRivals() || isSupporting();
     }
 
     private boolean isSupporting() {
@@ -395,34 +358,6 @@ final class ElectionRules {
 
     // --- 3. Without heartbeats, the election timer expires
 
-    /**
-     * Returns this node's place among the successors of the last primary, from 0: the order of the members.
-     *
-     * <p>Three nodes with equal waits would each vote for themselves. Raft avoids that with random waits, of one to two
-     * time-outs. With known turns the first candidate starts after one time-out, and usually wins before the second one starts.
-     */
-    private int place() {
-        Optional<URI> primary = lastPrimary.get();
-        return (int) members.get().map(Members::list).orElse(List.of()).stream()
-                .takeWhile(member -> !member.equals(settings.self()))
-                .filter(member -> !primary.equals(Optional.of(member.url())))
-                .count();
-    }
-
-    private long turnMs() {
-        return place() * timeoutMs / TURNS_PER_TIMEOUT;
-    }
-
-    /**
-     * The time until the election timer expires. A node with a slow disk waits for up to half a time-out longer, so that a quick one
-     * goes first: as a candidate, it would make all others wait for its fsyncs.
-     */
-    private long timerLeftMs() {
-        long slowMs = fsyncMs.getAsLong();
-        long deferredMs = slowMs < timeoutMs / TURNS_PER_TIMEOUT ? 0 : Math.min(slowMs, timeoutMs / 2);
-        return timerStartMs + timerLengthMs + deferredMs - clock.nowMs();
-    }
-
     /** A delay from 0 to below the span. Chance decides where turns have failed, or the nodes' timers have no common start. */
     private long randomMs(long spanMs) {
         return random.nextLong(spanMs);
@@ -435,18 +370,13 @@ final class ElectionRules {
 
     /** The time until the election timer expires, if that is before the next tick. The caller then adds a tick. */
     synchronized OptionalLong expiresSoonMs() {
-        long leftMs = timerLeftMs();
-        return leftMs > 0 && leftMs < tickMs() ? OptionalLong.of(leftMs) : OptionalLong.empty();
+        long leftMs = timer.leftMs();
+        return leftMs > 0 && leftMs < settings.tickMs() ? OptionalLong.of(leftMs) : OptionalLong.empty();
     }
 
     /** Gives a candidate with this node's vote, or an unknown successor, the usual time to send a heartbeat. */
     synchronized void restartTimer() {
-        restartTimer(usualWaitMs());
-    }
-
-    private void restartTimer(long lengthMs) {
-        timerStartMs = clock.nowMs();
-        timerLengthMs = lengthMs;
+        timer.restart(usualWaitMs());
     }
 
     /**
@@ -454,67 +384,38 @@ final class ElectionRules {
      * wait. Any other node waits longer than usual: a primary needs time to notice that the node is back.
      */
     synchronized void processStarted() {
-        restartTimer(settings.createsLog() ? 0 : timeoutMs + usualWaitMs());
+        timer.restart(settings.createsLog() ? 0 : timeoutMs + usualWaitMs());
     }
 
     /** The storage works again. The timer has expired meanwhile, although a primary may exist. */
     synchronized void storageRecovered() {
-        restartTimer(settings.createsLog() ? 0 : usualWaitMs());
+        timer.restart(settings.createsLog() ? 0 : usualWaitMs());
+    }
+
+    /** Returns whether the followed primary has been silent for half a time-out, in which a live one sends at least one heartbeat. */
+    synchronized boolean missesHeartbeat() {
+        return heartbeatMs.isPresent() && clock.nowMs() - heartbeatMs.getAsLong() >= timeoutMs / 2;
     }
 
     /**
-     * Starts a probe of the primary, unless one is under way. Raft has no probe: it waits for the whole time-out, even if
-     * the primary's machine could tell that the process has ended. A probe only hastens a pre-vote, so no guarantee depends on it.
+     * Shortens the election timer, because the primary has refused the connection of a ping: its process has ended. Raft waits for the
+     * whole time-out. This only hastens a pre-vote, so no guarantee depends on it.
      *
-     * <p>A live primary sends at least one heartbeat in half the election time-out, so that much silence is always a reason.
+     * <p>A newer heartbeat outweighs the refusal, and so do heartbeats that go on while a firewall refuses ping after ping.
      *
-     * @return what the caller must probe, and pass to {@link #probeEnded}; else empty
-     */
-    synchronized Optional<Probe> startProbe(Suspicion suspicion) {
-        if (isProbing || followed == null || heartbeatMs.isEmpty()) {
-            return Optional.empty();
-        }
-        refusedProbes = followed.equals(probedEpoch) ? refusedProbes : 0;
-        probedEpoch = followed;
-        boolean isSilent = clock.nowMs() - heartbeatMs.getAsLong() >= timeoutMs / 2;
-        isProbing =
-                isSilent || suspicion != Suspicion.TICK && settings.isAutomatic() && refusedProbes < MAX_REFUSED_PROBES;
-        return isProbing ? Optional.of(new Probe(followed, heartbeats, suspicion)) : Optional.empty();
-    }
-
-    /**
-     * Shortens the election timer if the primary has refused the connection: its process has ended. Any other result is
-     * inconclusive, because a busy primary does not answer either. A newer heartbeat outweighs the refusal. A node that
-     * has been asked for a pre-vote lets that candidate go first.
-     *
+     * @param failures the failed pings in a row
+     * @param isAsked whether another node has asked for a pre-vote, which then goes first
      * @return the time until the shortened timer expires; empty if the timer is unchanged
      */
-    synchronized OptionalLong probeEnded(Probe probe, boolean isConnectionRefused) {
-        isProbing = false;
-        refusedProbes = isConnectionRefused ? refusedProbes + 1 : 0;
-        if (!isConnectionRefused
-                || heartbeats != probe.heartbeats()
-                || !probe.epoch().equals(followed)) {
+    synchronized OptionalLong primaryRefused(long sentMs, int failures, boolean isAsked) {
+        boolean isCredible = missesHeartbeat() || settings.isAutomatic() && failures <= Peers.FAILURES;
+        if (!isCredible || followed == null || heartbeatMs.orElse(sentMs) >= sentMs) {
             return OptionalLong.empty();
         }
         heartbeatMs = OptionalLong.empty(); // this node grants pre-votes from now on
-        restartTimer(turnMs() + (probe.suspicion() == Suspicion.PRE_VOTE ? tickMs() : 0));
-        return OptionalLong.of(timerLengthMs);
-    }
-
-    /** The primary has responded to a probe, which has the form of a request for a pre-vote. */
-    synchronized void probeAnswered(Probe probe, boolean hasQuorum) {
-        withoutQuorum = hasQuorum ? null : probe.epoch();
-        withoutQuorumMs = clock.nowMs();
-    }
-
-    /**
-     * Returns whether the followed primary has lately said that it lacks a quorum. Its heartbeats are then no reason to refuse a pre-vote.
-     *
-     * <p>Example: of five nodes, E is down, and the primary A reaches only B. B, C and D are a majority, but need the pre-vote of B.
-     */
-    synchronized boolean followsPrimaryWithoutQuorum() {
-        return followed != null && followed.equals(withoutQuorum) && clock.nowMs() - withoutQuorumMs < 3 * timeoutMs;
+        long waitMs = timer.turnMs() + (isAsked ? settings.tickMs() : 0);
+        timer.restart(waitMs);
+        return OptionalLong.of(waitMs);
     }
 
     // --- 4. The node asks whether it could win: the pre-vote
@@ -524,7 +425,7 @@ final class ElectionRules {
      * may create the log, or if an operator has chosen it by allowing it fewer votes.
      */
     private boolean startsElections() {
-        boolean isChosen = sufficientVotes.get().isPresent() && !settings.isFixed();
+        boolean isChosen = facts.sufficientVotes().get().isPresent() && !settings.isFixed();
         return !isStopping && (settings.createsLog() || settings.isAutomatic() || isChosen);
     }
 
@@ -533,7 +434,8 @@ final class ElectionRules {
      * never a candidate: its own vote is part of no majority.
      */
     Optional<Voters> voters() {
-        return members.get()
+        return facts.members()
+                .get()
                 .filter(known -> known.contains(settings.self()))
                 .map(known -> new Voters(
                         settings.self(),
@@ -541,11 +443,11 @@ final class ElectionRules {
                         settings.createsLog(),
                         settings.forbidsEmptyLog(),
                         settings.isFixed(),
-                        sufficientVotes.get()));
+                        facts.sufficientVotes().get()));
     }
 
     private boolean isPreVoteDue() {
-        return timerLeftMs() <= 0 && preVote == null && !isCandidate();
+        return state instanceof Following && timer.leftMs() <= 0;
     }
 
     /**
@@ -559,21 +461,24 @@ final class ElectionRules {
         if (!isPreVoteDue()) {
             return WAIT;
         }
-        startedMs = clock.nowMs();
-        preVote = next;
+        state = new PreVoting(next, clock.nowMs());
         return settings.isFixed() ? preVoteWon(next) : new RequestPreVotes(next);
     }
 
     /** The last heartbeat may have reached another member a moment later. So the first refusal for a primary is not final. */
     private void dropPreVoteIfTooEarly() {
-        if (preVote != null && mayAskAgain && preVote.hasMetPrimary()) {
+        if (mayAskAgain && hasMetPrimary()) {
             mayAskAgain = false;
-            preVote = null;
+            state = FOLLOWING;
         }
     }
 
+    private boolean hasMetPrimary() {
+        return state instanceof PreVoting asking && asking.preVote().hasMetPrimary();
+    }
+
     /**
-     * Decides about the pre-vote request of another node. Reads no field that changes, and so takes no lock.
+     * Decides about the pre-vote request of another node.
      *
      * @param own the stored identity of this node
      * @param position of this node's log
@@ -583,7 +488,7 @@ final class ElectionRules {
      */
     void checkPreVote(
             PreVoteRequest request, Identity own, LogPosition position, Runnable requireCandidate, boolean hasPrimary) {
-        requireSameLog(request, own, position);
+        requireSameLog(request.logId(), request.url(), own, position);
         requireCandidate.run();
         // One node with a bad link must not depose a primary that the others still follow.
         if (hasPrimary) {
@@ -597,16 +502,18 @@ final class ElectionRules {
             throw refusal(Reason.FOREIGN_LOG, EmptyLog.REFUSAL, own, position);
         }
         // A node with a further log need not copy entries first. It refuses only if it can be the candidate instead.
-        if (settings.isAutomatic() && position.isComplete() && position.isFurtherThan(positionOf(request, own))) {
+        if (settings.isAutomatic()
+                && !goesLast()
+                && position.isComplete()
+                && position.isFurtherThan(positionOf(request, own))) {
             throw refusal(Reason.FURTHER, "This node's log is more up to date than the candidate's", own, position);
         }
     }
 
     /** A node of another cluster must not become the primary of these entries. */
-    static void requireSameLog(PreVoteRequest request, Identity own, LogPosition position) {
-        if (!position.isEmpty()
-                && request.logId().filter(log -> !position.isOf(log)).isPresent()) {
-            throw refusal(Reason.FOREIGN_LOG, "This node holds a different log than " + request.url(), own, position);
+    static void requireSameLog(Optional<UUID> logId, URI caller, Identity own, LogPosition position) {
+        if (!position.isEmpty() && logId.filter(log -> !position.isOf(log)).isPresent()) {
+            throw refusal(Reason.FOREIGN_LOG, "This node holds a different log than " + caller, own, position);
         }
     }
 
@@ -620,10 +527,10 @@ final class ElectionRules {
         if (hasJustVoted()) {
             return; // the request is older than the election in which this node has voted
         }
-        if (preVote != null && preVote.hasMetPrimary()) {
-            preVote = null;
+        if (hasMetPrimary()) {
+            state = FOLLOWING;
         }
-        restartTimer(0);
+        timer.restart(0);
     }
 
     private static LogPosition positionOf(PreVoteRequest request, Identity own) {
@@ -657,7 +564,7 @@ final class ElectionRules {
         if (!isLate) {
             return WAIT;
         }
-        restartTimer(randomMs(timeoutMs));
+        timer.restart(randomMs(timeoutMs));
         lacksMajority = !counted.hasReachedMajority();
         learn(counted.epoch());
         return end(counted) ? new ReportLostPreVote(counted) : WAIT;
@@ -669,14 +576,15 @@ final class ElectionRules {
             return WAIT;
         }
         learn(won.epoch());
-        return voters().map(this::stand).orElse(WAIT);
+        return voters().map(voters -> stand(voters, false)).orElse(WAIT);
     }
 
-    /** @return whether this call has ended the pre-vote */
-    private boolean end(PreVote over) {
-        boolean isCurrent = preVote == over;
+    /** @return whether this call has ended the pre-vote or the election */
+    private boolean end(Object attempt) {
+        boolean isCurrent = state instanceof PreVoting asking && asking.preVote() == attempt
+                || state instanceof Candidate candidate && candidate.election() == attempt;
         if (isCurrent) {
-            preVote = null;
+            state = FOLLOWING;
         }
         return isCurrent;
     }
@@ -687,17 +595,18 @@ final class ElectionRules {
      * <p>Otherwise the timer runs on. Each epoch has a newer list, and its winner needs the time for its first heartbeats.
      */
     synchronized void newerMembersReported() {
-        if (preVote != null || election != null) {
+        if (state instanceof PreVoting || state instanceof Candidate) {
             giveUp();
-            restartTimer(0);
+            timer.restart(0);
         }
     }
 
     // --- 5. The node becomes a candidate in a new epoch
 
     /** From here on this node starts no further pre-vote, and grants none, however long its disk takes to store its vote. */
-    private Step stand(Voters voters) {
-        isStoringOwnVote = true;
+    private Step stand(Voters voters, boolean isRequested) {
+        giveUp();
+        state = new StoringVote(isRequested, 0, clock.nowMs());
         return new StartElection(voters);
     }
 
@@ -706,7 +615,7 @@ final class ElectionRules {
      * epoch, it would only outbid that node.
      */
     synchronized boolean isStoringOwnVote() {
-        return isStoringOwnVote;
+        return state instanceof StoringVote;
     }
 
     /**
@@ -717,39 +626,63 @@ final class ElectionRules {
      */
     synchronized long nextEpoch(long storedEpoch, long lastEntryEpoch) {
         long known = Math.max(highestEpoch, Math.max(storedEpoch, lastEntryEpoch));
-        ownEpoch = EpochNumbers.after(known, clock.wallClockMs(), random);
-        ownEpochMs = clock.nowMs();
-        return ownEpoch;
+        long epoch = EpochNumbers.after(known, clock.wallClockMs(), random);
+        if (state instanceof StoringVote storing) {
+            state = new StoringVote(storing.isRequested(), epoch, clock.nowMs());
+        }
+        return epoch;
     }
 
     /** This node has voted for itself, and is a candidate from now on. */
     synchronized void electionStarted(Election next) {
+        long nowMs = clock.nowMs();
+        StoringVote stored =
+                state instanceof StoringVote storing ? storing : new StoringVote(false, next.epoch(), nowMs);
         giveUpBelow(next.epoch());
         followed = null;
-        dropCandidacy(); // also a pre-vote beside an election without one; won later, it would start a second election
-        election = next;
-        startedMs = clock.nowMs();
-        voteAwaitedMs = startedMs;
+        long claimsMs = TIMEOUTS_OF_FAIL_OVER * timeoutMs + 4 * (nowMs - stored.sinceMs());
+        state = new Candidate(stored.isRequested(), next, nowMs + claimsMs, nowMs);
         voted();
     }
 
     /**
-     * Returns whether this candidate still sends keepalives for an epoch. Without a limit, a long copy would keep a node with the
-     * whole log from taking over. The limit grows with the time of its own vote, because the other votes and the
-     * start of the epoch take as long on similar disks. The wait for its own vote ends when its disk counts as hung.
+     * Returns whether this candidate still claims its epoch. Without a limit, a long copy would keep a node with the whole log from taking
+     * over. The limit grows with the time of its own vote, because the other votes and the start of the epoch take as long on similar
+     * disks. The wait for its own vote ends when its disk counts as hung.
      *
      * <p>A candidate that cannot win holds off no rival. Example: an operator keeps promoting B in a new cluster, whose log only A can create.
      */
-    synchronized boolean holdsOffRivals(long epoch) {
-        long limitMs = TIMEOUTS_OF_FAIL_OVER * timeoutMs + 4 * (startedMs - ownEpochMs);
-        boolean isInTime = election != null && !election.isFutile() && clock.nowMs() - startedMs < limitMs;
-        return epoch == ownEpoch && (isStoringOwnVote || isInTime);
+    private boolean holdsOffRivals() {
+        if (state instanceof Candidate candidate) {
+            return !candidate.election().isFutile()
+                    && clock.nowMs() < candidate.claimsUntilMs()
+                    && (candidate.isRequested() || !isOutpaced());
+        }
+        return state instanceof StoringVote storing && (storing.isRequested() || !isOutpaced());
     }
 
-    /** A member accepts this node's keepalive. If its vote is still to come, its disk is slow, and the election waits for it. */
-    synchronized void keepaliveAccepted(Member member, long epoch) {
-        if (election != null && election.epoch() == epoch && election.awaitsVoteOf(member)) {
-            voteAwaitedMs = clock.nowMs();
+    /** A node learns only from its own vote that its disk has turned slow on a quiet log. It then leaves the election to quick ones. */
+    private boolean isOutpaced() {
+        long fsyncMs = facts.fsyncMs().getAsLong();
+        return settings.isAutomatic()
+                && fsyncMs > timeoutMs / 2
+                && facts.peers().outpace(fsyncMs);
+    }
+
+    /** Returns whether this node is a candidate in an epoch. */
+    synchronized boolean standsIn(long epoch) {
+        return state instanceof StoringVote storing && storing.epoch() == epoch
+                || state instanceof Candidate candidate && candidate.election().epoch() == epoch;
+    }
+
+    synchronized boolean claims(long epoch) {
+        return standsIn(epoch) && holdsOffRivals();
+    }
+
+    /** A member has responded to this node's claim. If its vote is still to come, its disk is slow, and the election waits for it. */
+    synchronized void claimAccepted(Member member, long epoch) {
+        if (state instanceof Candidate now && standsIn(epoch) && now.election().awaitsVoteOf(member)) {
+            state = new Candidate(now.isRequested(), now.election(), now.claimsUntilMs(), clock.nowMs());
         }
     }
 
@@ -759,7 +692,7 @@ final class ElectionRules {
     }
 
     synchronized boolean isCandidate() {
-        return election != null || isStoringOwnVote;
+        return state instanceof StoringVote || state instanceof Candidate;
     }
 
     // --- 6. Each node votes at most once in an epoch
@@ -799,8 +732,11 @@ final class ElectionRules {
         forgetPrimary();
         hasLost = false;
         voted();
-        ledMs = clock.nowMs();
-        return end(won);
+        boolean isCurrent = end(won);
+        if (isCurrent) {
+            state = new Leading(clock.nowMs(), LONG_AGO);
+        }
+        return isCurrent;
     }
 
     /**
@@ -813,7 +749,7 @@ final class ElectionRules {
         boolean wasCandidate = giveUpBelow(currentEpoch.number() + 1);
         dropCandidacy();
         recordHeartbeat(currentEpoch);
-        restartTimer(timeoutMs + turnMs());
+        timer.restart(timeoutMs + timer.turnMs());
         return wasCandidate;
     }
 
@@ -832,20 +768,11 @@ final class ElectionRules {
     synchronized void electionLost(Election lost) {
         end(lost);
         if (settings.isFixed() || hasLost) {
-            restartTimer(randomMs((settings.isFixed() ? 1 : 2) * timeoutMs));
+            timer.restart(randomMs((settings.isFixed() ? 1 : 2) * timeoutMs));
         } else {
-            restartTimer(tickMs() + turnMs());
+            timer.restart(settings.tickMs() + timer.turnMs());
         }
         hasLost = true;
-    }
-
-    /** @return whether this call has ended the election */
-    private boolean end(Election over) {
-        boolean isCurrent = election == over;
-        if (isCurrent) {
-            election = null;
-        }
-        return isCurrent;
     }
 
     // --- 8. The winner has every committed entry
@@ -858,6 +785,8 @@ final class ElectionRules {
     // the entry from B. That fails if B has lost its disk, so Voters counts only the votes of complete members.
 
     // --- 9. A primary that cannot continue steps down, or transfers its leadership
+    //
+    // Tenure decides that, and chooses the successor.
 
     /**
      * This node is the primary at this tick. After its epoch, another node has one time-out to start the next one.
@@ -866,12 +795,13 @@ final class ElectionRules {
      */
     synchronized boolean leads() {
         long nowMs = clock.nowMs();
-        boolean wasPaused = nowMs - ledMs >= timeoutMs;
-        if (wasPaused) {
-            inDoubtUntilMs = nowMs + 2 * tickMs();
+        timer.restart(timeoutMs);
+        if (isCandidate()) {
+            return false;
         }
-        ledMs = nowMs;
-        restartTimer(timeoutMs);
+        Leading before = state instanceof Leading leading ? leading : new Leading(LONG_AGO, LONG_AGO);
+        boolean wasPaused = nowMs - before.tickMs() >= timeoutMs;
+        state = new Leading(nowMs, wasPaused ? nowMs + 2 * settings.tickMs() : before.inDoubtUntilMs());
         return wasPaused;
     }
 
@@ -881,20 +811,31 @@ final class ElectionRules {
      */
     boolean mayBeDeposed() {
         long nowMs = clock.nowMs();
-        return settings.isAutomatic() && (nowMs - ledMs >= timeoutMs || nowMs < inDoubtUntilMs);
-    }
-
-    /**
-     * Returns whether the primary must step down. The heartbeats of an unhealthy primary would prevent every election.
-     * Without automatic fail-over it stays, because no other node would take its place.
-     */
-    boolean mustStepDown(boolean isHealthy) {
-        return !isHealthy && settings.isAutomatic();
+        boolean isSure = state instanceof Leading leading
+                && nowMs - leading.tickMs() < timeoutMs
+                && nowMs >= leading.inDoubtUntilMs();
+        return settings.isAutomatic() && !isSure;
     }
 
     /** This node is no longer the primary. */
     synchronized void steppedDown() {
         lastPrimaryMs = OptionalLong.of(clock.nowMs());
+        if (state instanceof Leading) {
+            state = FOLLOWING;
+        }
+    }
+
+    /** This primary has made no progress. For a while it lets the others go first, even though its log is further than theirs. */
+    synchronized void startYielding() {
+        timer.startYielding();
+    }
+
+    synchronized boolean yields() {
+        return timer.yields();
+    }
+
+    private synchronized boolean goesLast() {
+        return timer.goesLast();
     }
 
     /**
@@ -916,8 +857,8 @@ final class ElectionRules {
         }
         over.ifPresent(currentEpoch -> learn(currentEpoch.number()));
         // On slow disks, the request times out and comes again. A new election for each one might never end.
-        boolean isRepeated = holdsOffRivals(ownEpoch);
-        return isRepeated ? WAIT : stand(voters.get());
+        boolean isRepeated = holdsOffRivals();
+        return isRepeated ? WAIT : stand(voters.get(), true);
     }
 
     /** The process is stopping. A node that won an election now would cause a second fail-over. */
@@ -937,13 +878,13 @@ final class ElectionRules {
     /**
      * Returns whether a node without a primary has reason to think that there will be one in a moment.
      *
-     * <p>An epoch ends a moment before {@link #steppedDown} is called. In between, only the last tick shows that this node has led.
+     * <p>An epoch ends a moment before {@link #steppedDown} is called. In between, only the state shows that this node has led.
      *
      * @param isPrimary whether this node has an epoch, although it lacks a quorum
      */
     synchronized boolean expectsPrimary(boolean isPrimary) {
         long nowMs = clock.nowMs();
-        boolean isSteppingDown = !isPrimary && ledMs > lastPrimaryMs.orElse(LONG_AGO);
+        boolean isSteppingDown = !isPrimary && state instanceof Leading;
         boolean isRecent = nowMs - lastPrimaryMs.orElse(processStartMs) < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
         return nowMs - Math.max(votedMs, supported == null ? LONG_AGO : supportedMs) < 2 * timeoutMs
                 || settings.isAutomatic() && !lacksMajority && (isSteppingDown || isRecent);

@@ -1,6 +1,5 @@
 package io.replicatedlog.election;
 
-import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.election.ElectionRules.ContinueElection;
@@ -10,7 +9,8 @@ import io.replicatedlog.election.ElectionRules.RequestPreVotes;
 import io.replicatedlog.election.ElectionRules.StartElection;
 import io.replicatedlog.election.ElectionRules.StartPreVote;
 import io.replicatedlog.election.ElectionRules.Step;
-import io.replicatedlog.election.ElectionRules.Suspicion;
+import io.replicatedlog.election.LeadershipTransfer.Plan;
+import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
@@ -24,19 +24,26 @@ import io.replicatedlog.primary.Replication;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.CallSize;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.Handover;
+import io.replicatedlog.protocol.NodeReport;
+import io.replicatedlog.protocol.NodeReport.Flag;
 import io.replicatedlog.protocol.Peer;
+import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.speed.NodeSpeeds;
+import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.StorageChange;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.RetryPause;
 import io.replicatedlog.time.Scheduler;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,7 +52,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
@@ -64,11 +72,11 @@ public final class Leadership implements Replica.Listener {
 
     private static final Logger LOG = Logger.getLogger(Leadership.class.getName());
 
+    /** How long a primary that must go lets its successor catch up. */
+    private static final int TIMEOUTS_TO_CATCH_UP = 5;
+
     private static final long WARNING_GRACE_MS = 60_000;
     private static final long MAX_WARNING_PAUSE_MS = 5 * 60_000;
-
-    /** A probe may first use kept connections, which the end of the primary has closed. Only a new one is refused. */
-    private static final int CALLS_OF_PROBE = 4;
 
     private final Settings settings;
     private final Parts parts;
@@ -76,9 +84,10 @@ public final class Leadership implements Replica.Listener {
     private final ElectionRules rules;
     private final Membership membership;
     private final RecoveryReport report;
-    private final LeadershipTransfer transfer;
-    private final Reachability reachability;
-    private final Keepalives keepalives;
+    private final Peers peers;
+    private final Pings pings;
+    private final OwnReport ownReport;
+    private final SlowPrimary slowPrimary;
     private final LeadershipHistory history = new LeadershipHistory();
 
     /** The size of a fetch, by source. Kept across elections, because a slow link needs small fetches each time. */
@@ -87,11 +96,11 @@ public final class Leadership implements Replica.Listener {
     /** A node that refuses entries loses its primary with each long backoff of that primary. */
     private final RetryPause lostPrimaryWarnings;
 
+    /** Of the last epoch in which this node was the primary; {@code null} before the first. */
+    private final AtomicReference<Tenure> tenure = new AtomicReference<>();
+
     /** The epoch of the last such warning, until this node follows a primary again. */
     private volatile Optional<Epoch> reportedAsLost = Optional.empty();
-
-    /** Completes at the end of the last probe of the primary. */
-    private volatile CompletableFuture<Void> probing = CompletableFuture.completedFuture(null);
 
     /** Entries that may have been lost when this node last became the primary; empty if there are none. */
     private volatile Optional<String> risk = Optional.empty();
@@ -123,7 +132,8 @@ public final class Leadership implements Replica.Listener {
      * @param isAutomatic whether every node starts elections by itself; else only the one that may create a log
      * @param replacesSlowPrimary whether {@link SlowPrimary} may transfer the leadership, if elections are automatic
      * @param timeoutMs the election time-out
-     * @param maxFetchBytes the largest fetch of a log, in bytes
+     * @param callTimeoutMs the time-out of a call to another node
+     * @param maxBatchBytes the largest batch, and the largest fetch of a log
      */
     public record Settings(
             Member self,
@@ -134,7 +144,19 @@ public final class Leadership implements Replica.Listener {
             boolean isAutomatic,
             boolean replacesSlowPrimary,
             long timeoutMs,
-            int maxFetchBytes) {}
+            long callTimeoutMs,
+            int maxBatchBytes) {
+
+        /** The time between two ticks. A primary sends heartbeats at its ticks, so one lost heartbeat starts no election. */
+        long tickMs() {
+            return Math.max(1, timeoutMs / 8);
+        }
+
+        /** The time between two pings of a secondary to its primary. Speeds are measured by the second. */
+        long pingMs() {
+            return Math.max(tickMs(), Math.min(timeoutMs, 1_000));
+        }
+    }
 
     /**
      * The parts of this node that leadership uses.
@@ -147,6 +169,9 @@ public final class Leadership implements Replica.Listener {
             IdentityStore identity,
             RecoveryPermission permission,
             Supplier<Optional<String>> livenessFailure,
+            BooleanSupplier hasRoom,
+            BooleanSupplier isDiverged,
+            NodeIds ids,
             Replica replica,
             PrimaryLog primaryLog,
             Replication replication,
@@ -176,21 +201,29 @@ public final class Leadership implements Replica.Listener {
         this.settings = settings;
         this.parts = parts;
         this.environment = environment;
-        membership =
-                new Membership(settings.self(), settings.configured(), parts, environment, 2 * settings.timeoutMs());
+        membership = new Membership(
+                settings.self(),
+                settings.configured(),
+                parts,
+                environment,
+                2 * settings.timeoutMs(),
+                this::introduction);
+        peers = new Peers(settings, membership::members, parts, environment.clock());
+        ownReport = new OwnReport(settings, parts, peers, environment.clock());
         rules = new ElectionRules(
                 settings,
-                membership::members,
-                () -> parts.identity().load().primary(),
-                parts.permission()::answers,
-                parts.replica()::fsyncMs,
+                new ElectionRules.Facts(
+                        membership::members,
+                        () -> parts.identity().load().primary(),
+                        parts.permission()::answers,
+                        ownReport::fsyncMs,
+                        parts.hasRoom(),
+                        peers),
                 environment.clock(),
                 environment.random());
+        pings = new Pings(peers, membership, parts, environment, this::ownReport, this::learnFrom);
+        slowPrimary = new SlowPrimary(settings.replacesSlowPrimary(), environment.clock());
         report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode(), parts.permission());
-        transfer = new LeadershipTransfer(
-                parts, environment, this::primary, rules::awaitsElection, 2 * settings.timeoutMs());
-        reachability = new Reachability(this, settings, parts, environment);
-        keepalives = new Keepalives(rules, membership, parts, environment, settings.timeoutMs());
         lostPrimaryWarnings = new RetryPause(environment.clock(), WARNING_GRACE_MS, MAX_WARNING_PAUSE_MS);
     }
 
@@ -206,7 +239,7 @@ public final class Leadership implements Replica.Listener {
             membership.showSecondary("no heartbeat from a primary yet");
         }
         membership.logExclusion();
-        environment.scheduler().every(rules.tickMs(), () -> reachability.timing(rules.tickMs(), this::tick));
+        environment.scheduler().every(settings.tickMs(), () -> ownReport.timing(this::tick));
         tick(); // a single node becomes the primary before its first request
     }
 
@@ -238,20 +271,46 @@ public final class Leadership implements Replica.Listener {
         }
         recordPrimary(); // the testing API creates a new log and epoch without an event
         membership.recordChanges();
-        if (rules.mustStepDown(unhealthy.isEmpty())) {
-            String why = unhealthy.orElseThrow();
+        // The heartbeats of an unhealthy primary would prevent every election. Without automatic fail-over, no node
+        // would take its place.
+        if (unhealthy.isPresent() && settings.isAutomatic()) {
+            String why = unhealthy.get();
             LOG.warning("No longer primary: this node is unhealthy: " + why
                     + ". Waiting appends are answered with outcome-unknown");
             resign("The primary is unhealthy (" + why + ") and has stepped down", why);
-        } else {
-            keepalives.tickAsPrimary(epoch.number());
-            parts.replication().wake(); // sends the heartbeats that are due
-            report.establishing();
+            return;
+        }
+        Tenure present = tenureOf(epoch);
+        pingSecondaries(present);
+        parts.replication().wake(); // sends the heartbeats that are due
+        report.establishing();
+        present.tick(wasPaused, !parts.readOnlyMode().isFor(Cause.TRANSFER)).ifPresent(this::leave);
+    }
+
+    private Tenure tenureOf(Epoch epoch) {
+        return tenure.updateAndGet(last -> last != null && last.epoch().equals(epoch)
+                ? last
+                : new Tenure(epoch, settings, parts, peers, this::ownReport, slowPrimary, environment.clock()));
+    }
+
+    private Optional<Tenure> tenure() {
+        return parts.primaryLog().currentEpoch().map(this::tenureOf);
+    }
+
+    private void leave(Tenure.Verdict verdict) {
+        if (verdict instanceof Tenure.StepDown down) {
+            LOG.warning("No longer primary: " + down.why() + ". Waiting appends are answered with outcome-unknown");
+            rules.startYielding();
+            resign("The primary made no progress, and has stepped down", "it made no progress");
+        } else if (verdict instanceof Tenure.Transfer next) {
+            LOG.warning("This primary hands over to " + next.to() + ", because " + next.why());
+            transfer(next.to(), next.isForSlowness(), TIMEOUTS_TO_CATCH_UP * settings.timeoutMs())
+                    .run();
         }
     }
 
     private void tickAsSecondary(Optional<String> unhealthy) {
-        probePrimary(Suspicion.TICK);
+        pingAsSecondary();
         noticeLostPrimary();
         recordPrimary();
         membership.recordChanges();
@@ -319,45 +378,7 @@ public final class Leadership implements Replica.Listener {
 
     /** The primary has refused or closed a connection. Any thread may call this at any time. */
     public void suspectPrimary() {
-        probePrimary(Suspicion.CONNECTION);
-    }
-
-    /** Calls the primary if the rules suspect that it has ended. */
-    private void probePrimary(Suspicion suspicion) {
-        Optional<Member> primary = parts.identity().load().primary().map(Member::new);
-        primary.flatMap(any -> rules.startProbe(suspicion)).ifPresent(probe -> {
-            CompletableFuture<Void> ended = new CompletableFuture<>();
-            probing = ended;
-            sendProbe(primary.get(), CALLS_OF_PROBE, failure -> {
-                if (failure == null) {
-                    rules.probeAnswered(probe, false);
-                } else if (Failure.unwrap(failure) instanceof ReplicationRefusedException refusal) {
-                    rules.probeAnswered(probe, refusal.reason() != Reason.FURTHER);
-                }
-                boolean isRefused = failure != null && Failure.isRefusedConnection(failure);
-                rules.probeEnded(probe, isRefused).ifPresent(this::tickAfter);
-                ended.complete(null);
-            });
-        });
-    }
-
-    /**
-     * A probe has the form of a request for a pre-vote. Its answer counts as none, but shows whether the primary has a quorum.
-     *
-     * @param ended receives the failure; {@code null} if the primary would grant the pre-vote
-     */
-    private void sendProbe(Member primary, int calls, Consumer<Throwable> ended) {
-        environment
-                .executor()
-                .execute(() -> Failure.staged(
-                                () -> parts.peers().apply(primary).requestPreVote(membership.introduction()))
-                        .whenComplete(checked((position, failure) -> {
-                            if (failure != null && calls > 1 && Failure.isClosedConnection(failure)) {
-                                sendProbe(primary, calls - 1, ended);
-                            } else {
-                                ended.accept(failure);
-                            }
-                        })));
+        checkPrimary(0, false);
     }
 
     private void noticeLostPrimary() {
@@ -375,40 +396,19 @@ public final class Leadership implements Replica.Listener {
 
     /**
      * Answers a pre-vote request. Stores no vote. The candidate may be the first to know that the primary has ended, so
-     * this node probes before it refuses. It waits at most one tick for that.
+     * this node pings it before it refuses. It waits at most one tick for that.
      *
      * @return the position of this node's log; fails with a {@link ReplicationRefusedException} if this node would not vote
      *     for the candidate
      */
     public CompletionStage<LogPosition> receivePreVote(PreVoteRequest request) {
-        if (request.keepalive().isPresent()) {
-            return Failure.staged(() -> CompletableFuture.completedFuture(receiveKeepalive(request)));
-        }
-        probePrimary(Suspicion.PRE_VOTE);
-        CompletableFuture<Void> probed = probing.copy();
+        CompletableFuture<?> probed = checkPrimary(0, true).copy();
         if (!probed.isDone() && rules.receivesHeartbeats()) {
-            environment.scheduler().after(rules.tickMs(), () -> probed.complete(null));
+            environment.scheduler().after(settings.tickMs(), () -> probed.complete(null));
         } else {
             probed.complete(null);
         }
         return probed.thenApply(ended -> answerPreVote(request));
-    }
-
-    /** Takes no lock that is held during an fsync, and does not use the disk. */
-    private LogPosition receiveKeepalive(PreVoteRequest request) {
-        long epoch = request.keepalive().orElseThrow();
-        Identity own = parts.identity().load();
-        LogPosition position = parts.replica().position();
-        ElectionRules.requireSameLog(request, own, position);
-        parts.replica().requireCandidate(request.url(), request.members());
-        if (epoch == PreVoteRequest.PING) {
-            return position;
-        }
-        if (epoch < own.epoch()) {
-            throw ElectionRules.refusal(Reason.FENCED, "Epoch " + epoch + " is over", own, position);
-        }
-        rules.keepalive(request.candidate(), epoch);
-        return position;
     }
 
     LogPosition answerPreVote(PreVoteRequest request) {
@@ -417,15 +417,13 @@ public final class Leadership implements Replica.Listener {
         LogPosition position = parts.replica().position();
         Runnable requireCandidate = () -> parts.replica().requireCandidate(request.url(), request.members());
         // No rival gets this node's support during an election. The winner has one time-out for its first calls, and
-        // then as long as
-        // a quorum is copying its log.
+        // then as long as a quorum is copying its log.
         boolean hasJustWon = role() == Role.PRIMARY
                 && !parts.primaryLog().isEstablished()
                 && (rules.hasJustVoted() || !parts.readOnlyMode().isFor(Cause.QUORUM));
         boolean isTakingOver = hasJustWon || rules.awaitsAnotherThan(request.candidate());
-        boolean isLed = hasPrimary() && !rules.followsPrimaryWithoutQuorum();
         try {
-            rules.checkPreVote(request, own, position, requireCandidate, isLed || isTakingOver);
+            rules.checkPreVote(request, own, position, requireCandidate, hasPrimary() || isTakingOver);
         } catch (ReplicationRefusedException e) {
             if (e.reason() == Reason.FURTHER && role() == Role.SECONDARY) {
                 rules.outranksCandidate();
@@ -452,6 +450,141 @@ public final class Leadership implements Replica.Listener {
         recordPrimary();
     }
 
+    // --- pings
+
+    /** A secondary checks its primary in each period. It checks the others as often only while it may soon need them. */
+    private void pingAsSecondary() {
+        checkPrimary(rules.missesHeartbeat() ? 0 : settings.pingMs(), false);
+        Optional<Member> primary = sender();
+        boolean isAtEase = primary.map(peers::of)
+                .filter(its -> its.failures() == 0 && its.tripMs() <= NodeSpeeds.MARGIN_MS)
+                .isPresent();
+        if (settings.isFixed() || rules.voters().isEmpty()) {
+            return;
+        }
+        for (Member other : peers.others()) {
+            int periods = isAtEase && peers.doubt(other) < Peers.UNFIT ? Peers.PERIODS_AT_EASE : 1;
+            if (!primary.equals(Optional.of(other))) {
+                pings.check(other, periods * settings.pingMs(), (its, failure) -> {
+                    if (its != null && !its.has(Flag.WITHOUT_PRIMARY)) {
+                        rules.primaryReported();
+                    }
+                });
+            }
+        }
+    }
+
+    /**
+     * @param isAsked whether another node has asked for a pre-vote
+     * @return completes when the last check of the primary has had its effect
+     */
+    private CompletableFuture<?> checkPrimary(long periodMs, boolean isAsked) {
+        long sentMs = environment.clock().nowMs();
+        return sender().filter(primary ->
+                        !primary.equals(settings.self()) && rules.voters().isPresent())
+                .<CompletableFuture<?>>map(primary -> pings.check(primary, periodMs, (its, failure) -> {
+                    int failures = peers.of(primary).failures();
+                    if (failure != null && Failure.isRefusedConnection(failure)) {
+                        rules.primaryRefused(sentMs, failures, isAsked).ifPresent(this::tickAfter);
+                    }
+                    if (failure != null && failures == Peers.FAILURES + 1 && isPrimaryUnreachable()) {
+                        LOG.warning("Cannot call the primary " + primary + ", although its heartbeats arrive ("
+                                + Failure.describe(failure) + "). Check its port, its certificate and the network");
+                    }
+                }))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    /**
+     * The primary claims its epoch where an acknowledgement is overdue, but only while it gets responses: otherwise it commits nothing,
+     * and must not prevent an election. It also asks for the report of a secondary that sends none.
+     */
+    private void pingSecondaries(Tenure present) {
+        long periodMs = 2 * settings.tickMs();
+        if (present.ageMs() < periodMs) {
+            return; // beside the first batch, a ping needs a second connection, whose TLS handshake would prolong a
+            // quick failover
+        }
+        for (Member other :
+                membership.members().map(all -> all.receivers(settings.self())).orElse(List.of())) {
+            boolean responds =
+                    parts.replication().isHealthy(other) || pings.hasAcceptedClaim(other, 2 * settings.timeoutMs());
+            if (responds && parts.replication().isOverdue(other, settings.tickMs())) {
+                pings.claim(other, present.epoch().number(), periodMs, () -> {});
+            } else if (!peers.of(other).wasHeard(2 * settings.pingMs())) {
+                pings.claim(other, Ping.NO_EPOCH, settings.pingMs(), () -> {});
+            }
+        }
+    }
+
+    /**
+     * A candidate claims its epoch on a timer of its own, because the thread of a tick may be the one that waits for the disk. The first
+     * claim arrives before the next node's turn. With quick disks, the vote is stored by then, and none is sent.
+     */
+    private void claimAsCandidate(long epoch, long delayMs) {
+        long periodMs = 2 * settings.tickMs();
+        environment.scheduler().after(delayMs, () -> {
+            if (!rules.standsIn(epoch)) {
+                return;
+            }
+            if (parts.livenessFailure().get().isPresent()) {
+                rules.giveUp(); // as the next tick would
+            } else if (rules.claims(epoch) && (delayMs == periodMs || rules.isStoringOwnVote())) {
+                peers.others().forEach(voter -> pings.claim(voter, epoch, 0, () -> rules.claimAccepted(voter, epoch)));
+            }
+            claimAsCandidate(epoch, periodMs);
+        });
+    }
+
+    /**
+     * Answers a ping. Takes no lock that is held during an fsync, and does not use the disk.
+     *
+     * @throws ReplicationRefusedException if the sender has another log, or is not a member as far as this node knows
+     */
+    public NodeReport receivePing(Ping ping) {
+        Identity own = parts.identity().load();
+        ElectionRules.requireSameLog(
+                ping.logId(), ping.sender().url(), own, parts.replica().position());
+        parts.replica().requireCandidate(ping.sender().url(), ping.members());
+        peers.pinged(ping);
+        if (ping.epoch() != Ping.NO_EPOCH && ping.epoch() >= own.epoch()) {
+            rules.claimed(ping.sender().node(), ping.epoch());
+        }
+        return ownReport();
+    }
+
+    private NodeReport ownReport() {
+        return ownReport.write(hasPrimary() && !isPrimaryUnreachable(), rules.yields());
+    }
+
+    private Ping introduction(Member to) {
+        return pings.to(to, Ping.NO_EPOCH, false);
+    }
+
+    /** Returns whether this node's calls to the primary that it follows keep failing. */
+    public boolean isPrimaryUnreachable() {
+        return !settings.isFixed()
+                && sender().filter(primary -> peers.of(primary).failures() >= Peers.FAILURES)
+                        .isPresent();
+    }
+
+    /** Returns whether a member, which may be this node, has no room on its disk. */
+    public boolean isFull(Member member) {
+        return member.equals(settings.self())
+                ? !parts.hasRoom().getAsBoolean()
+                : peers.reports(member, its -> its.has(Flag.FULL));
+    }
+
+    /** The members that stay far slower than the others, this node included; empty unless it is the primary. */
+    public List<SlowNode> slowNodes() {
+        return tenure().map(present -> present.speeds().slowNodes()).orElse(List.of());
+    }
+
+    /** The time for which entries have waited at this primary without any progress, if that is long enough to be a fault; otherwise 0. */
+    public long stalledMs() {
+        return tenure().map(Tenure::stalledMs).orElse(0L);
+    }
+
     // --- the pre-vote
 
     private PreVote newPreVote(Voters voters) {
@@ -468,18 +601,7 @@ public final class Leadership implements Replica.Listener {
         count.run(); // a single member gets no answer
     }
 
-    /**
-     * Asks the other members for pre-votes, only to learn from their refusals: that there is a primary, or that this node
-     * was removed. For a node that starts no elections.
-     */
-    void askMembers() {
-        rules.voters()
-                .map(this::newPreVote)
-                .ifPresent(preVote ->
-                        preVote.requestPreVotes(parts.peers(), environment.executor(), this::learnFrom, () -> {}));
-    }
-
-    /** A member has refused a pre-vote or a vote. */
+    /** A member has refused a ping, a pre-vote or a vote. */
     private void learnFrom(ReplicationRefusedException refusal) {
         if (refusal.reason() == Reason.LED) {
             rules.primaryReported();
@@ -498,9 +620,7 @@ public final class Leadership implements Replica.Listener {
      */
     private void becomeCandidate(Voters voters) {
         try {
-            parts.replica()
-                    .voteForItself(storedEpoch -> chooseEpoch(storedEpoch, voters))
-                    .ifPresent(epoch -> requestVotes(epoch, voters));
+            parts.replica().voteForItself(this::chooseEpoch).ifPresent(epoch -> requestVotes(epoch, voters));
         } catch (RuntimeException
                 | Error e) { // also an Error: a node that stayed a candidate would reject every pre-vote
             rules.giveUp();
@@ -509,19 +629,25 @@ public final class Leadership implements Replica.Listener {
     }
 
     /** Called under the replica's monitor, for which this node may have waited while it stored its vote for a rival. */
-    private OptionalLong chooseEpoch(long storedEpoch, Voters voters) {
+    private OptionalLong chooseEpoch(long storedEpoch) {
         if (!rules.isStoringOwnVote()) {
             return OptionalLong.empty();
         }
         long next =
                 rules.nextEpoch(storedEpoch, parts.log().epochBefore(parts.log().end()));
         stepDownBelow(next, "This node starts an election in epoch " + next);
-        keepalives.startAsCandidate(next, voters.others());
+        claimAsCandidate(next, settings.tickMs() / 4);
         return OptionalLong.of(next);
     }
 
     private void requestVotes(long epoch, Voters voters) {
         Election election = newElection(epoch, voters);
+        // A new log, a fixed primary and a forced recovery ask every member.
+        if (FirstCopy.isFinished(parts.identity().load().matched())
+                && !settings.isFixed()
+                && voters.sufficient().isEmpty()) {
+            election.spare(peers.doubtful());
+        }
         rules.electionStarted(election);
         parts.readOnlyMode().enter(Cause.RECOVERY, "no primary: this node started an election in epoch " + epoch);
         recordPrimary();
@@ -536,7 +662,7 @@ public final class Leadership implements Replica.Listener {
                 parts.identity(),
                 parts.replica(),
                 parts.peers(),
-                source -> fetchSizes.computeIfAbsent(source, any -> new CallSize(settings.maxFetchBytes())),
+                source -> fetchSizes.computeIfAbsent(source, any -> new CallSize(settings.maxBatchBytes())),
                 environment,
                 new Election.Listener() {
                     @Override
@@ -547,6 +673,11 @@ public final class Leadership implements Replica.Listener {
                     @Override
                     public void refused(ReplicationRefusedException refusal) {
                         learnFrom(refusal);
+                    }
+
+                    @Override
+                    public void timedOut(Member source) {
+                        peers.of(source).failed();
                     }
 
                     @Override
@@ -565,6 +696,10 @@ public final class Leadership implements Replica.Listener {
         if (rules.isHopeless(step) && election.giveUp()) {
             electionLost(election, election.waitsFor());
         }
+        election.source()
+                .filter(source ->
+                        peers.of(source).failures() > 0 && peers.doubtful().contains(source) && election.giveUp())
+                .ifPresent(source -> electionLost(election, "the log of " + source + " does not arrive"));
     }
 
     private void electionEnded(Election election, Election.Result result) {
@@ -676,13 +811,15 @@ public final class Leadership implements Replica.Listener {
     /**
      * Starts an election at once, without a pre-vote: for a transfer of leadership, or for an operator.
      *
-     * @param over the epoch of the primary that transfers its leadership; empty if there is none
+     * @param handover of the primary that transfers its leadership; empty if there is none
      * @throws ReplicationRefusedException if this node does not follow that epoch, is unhealthy, or is not a member
      */
-    public void startElection(Optional<Epoch> over) {
-        over.ifPresent(any -> reachability.transferRequested());
+    public void startElection(Optional<Handover> handover) {
+        handover.filter(Handover::isForSlowness).ifPresent(any -> slowPrimary.requested());
         run(rules.electionRequested(
-                over, parts.identity().load(), parts.livenessFailure().get().isEmpty()));
+                handover.map(Handover::over),
+                parts.identity().load(),
+                parts.livenessFailure().get().isEmpty()));
     }
 
     /**
@@ -692,7 +829,7 @@ public final class Leadership implements Replica.Listener {
      */
     public CompletionStage<Boolean> becomePrimary() {
         startElection(Optional.empty());
-        return transfer.awaitLeadership(settings.self());
+        return transfer(settings.self(), false, 0).await();
     }
 
     /**
@@ -704,24 +841,52 @@ public final class Leadership implements Replica.Listener {
      *     follow it; appends are not interrupted then
      */
     public CompletionStage<Boolean> transferLeadership(Member to) {
-        return transfer.transferLeadership(to);
+        if (!parts.primaryLog().isEstablished() || !parts.replication().isHealthyFollower(to)) {
+            throw new IllegalStateException(
+                    "Leadership transfer refused: " + to + " is not a healthy follower of this node");
+        }
+        return transfer(to, false, 0).run();
+    }
+
+    /** A transfer that ends when a member is known to be the primary. It waits for a candidate at work, however slow the disks are. */
+    private LeadershipTransfer transfer(Member to, boolean isForSlowness, long catchUpMs) {
+        return transfer(new Plan(
+                to,
+                isForSlowness,
+                catchUpMs,
+                () -> primary().equals(Optional.of(to)),
+                rules::awaitsElection,
+                () -> {}));
+    }
+
+    private LeadershipTransfer transfer(Plan plan) {
+        return new LeadershipTransfer(parts, environment, 2 * settings.timeoutMs(), plan);
     }
 
     /**
-     * Transfers leadership to the most up-to-date follower because this process stops. A stopping server accepts no
+     * Transfers leadership to the best successor because this process stops. A stopping server accepts no
      * connections, so the successor's request for a vote may never arrive. This node therefore steps down as soon as the
      * successor has started its election.
      *
      * @return whether this node is no longer the primary
      */
     public CompletionStage<Boolean> transferLeadershipOnStop() {
-        return transfer.transferLeadershipOnStop(
-                () -> resign("The node stopped while this append waited", "it is stopping"));
+        BooleanSupplier isOver = () -> parts.primaryLog().currentEpoch().isEmpty();
+        Runnable stepDown = () -> resign("The node stopped while this append waited", "it is stopping");
+        return successor()
+                .map(to -> transfer(new Plan(to, false, 0, isOver, () -> false, stepDown))
+                        .run())
+                .orElseGet(() -> CompletableFuture.completedFuture(true));
     }
 
     /** Returns whether {@link #transferLeadershipOnStop} has a follower to transfer to. */
     public boolean hasSuccessor() {
-        return transfer.successor().isPresent();
+        return successor().isPresent();
+    }
+
+    private Optional<Member> successor() {
+        return tenure().filter(any -> parts.primaryLog().isEstablished())
+                .flatMap(present -> present.successor(any -> true));
     }
 
     // --- the role and the primary, as this node knows them
@@ -749,7 +914,7 @@ public final class Leadership implements Replica.Listener {
                 : rules.receivesHeartbeats();
     }
 
-    /** Returns whether new entries can reach this node. An unhealthy one stores none, although keepalives tell it of its primary. */
+    /** Returns whether new entries can reach this node. An unhealthy one stores none, although pings tell it of its primary. */
     public boolean getsEntries() {
         return hasPrimary() && parts.livenessFailure().get().isEmpty();
     }
@@ -823,10 +988,5 @@ public final class Leadership implements Replica.Listener {
     /** The members; only the primary can change them. */
     public Membership membership() {
         return membership;
-    }
-
-    /** Replaces a primary that cannot be called, or is slow. The node starts it. */
-    public Reachability reachability() {
-        return reachability;
     }
 }

@@ -6,18 +6,18 @@ import static java.util.logging.Level.FINE;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.Handover;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
- * Transfers leadership (Ongaro, 2014, section 3.10): the primary refuses appends for a moment, lets the other member
+ * One transfer of leadership (Ongaro, 2014, section 3.10): the primary refuses appends for a moment, lets the other member
  * catch up, and tells it to start an election at once. If the other member does not win in time, the primary accepts
- * appends again. Thread-safe.
+ * appends again. Thread-safe: guarded by its own monitor.
  */
 final class LeadershipTransfer {
 
@@ -27,149 +27,94 @@ final class LeadershipTransfer {
 
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
-    private final Supplier<Optional<Member>> primary;
-    private final BooleanSupplier isElecting;
+    private final Plan plan;
     private final long timeoutMs;
+    private final long startedMs;
+    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+
+    /** The start of the timeout. It moves while the other member may still catch up. */
+    private long waitingSinceMs;
+
+    /** Set while the other member has been told to start an election. */
+    private boolean isTold;
 
     /**
-     * @param primary the current primary, if this node knows one
-     * @param isElecting whether a candidate is at work, which on slow disks takes longer than the time-out. A transfer waits for it,
-     *     unless this process is stopping
-     * @param timeoutMs the time-out of a transfer, in milliseconds
+     * @param catchUpMs after this time, a member that still lacks entries is told all the same; 0 if it must catch up within the timeout
+     * @param isOver the condition that ends the transfer
+     * @param isExtended whether it continues beyond its timeout, as for an election on slow disks
+     * @param electionStarted runs once the other member has started its election
      */
-    LeadershipTransfer(
-            Leadership.Parts parts,
-            Leadership.Environment environment,
-            Supplier<Optional<Member>> primary,
-            BooleanSupplier isElecting,
-            long timeoutMs) {
-        this.isElecting = isElecting;
+    record Plan(
+            Member to,
+            boolean isForSlowness,
+            long catchUpMs,
+            BooleanSupplier isOver,
+            BooleanSupplier isExtended,
+            Runnable electionStarted) {}
+
+    LeadershipTransfer(Leadership.Parts parts, Leadership.Environment environment, long timeoutMs, Plan plan) {
         this.parts = parts;
         this.environment = environment;
-        this.primary = primary;
+        this.plan = plan;
         this.timeoutMs = timeoutMs;
+        this.startedMs = environment.clock().nowMs();
+        this.waitingSinceMs = startedMs;
     }
 
-    /**
-     * Transfers leadership to a healthy follower. Any other member is refused before appends are interrupted.
-     *
-     * @return whether that member is the primary before the time-out
-     */
-    CompletionStage<Boolean> transferLeadership(Member to) {
-        if (!parts.primaryLog().isEstablished() || !parts.replication().isHealthyFollower(to)) {
-            throw new IllegalStateException(
-                    "Leadership transfer refused: " + to + " is not a healthy follower of this node");
-        }
-        return new Transfer(to, () -> isPrimary(to), isElecting, () -> {}).run();
+    /** @return whether the transfer ended within its timeout */
+    CompletionStage<Boolean> run() {
+        LOG.info("Transferring leadership to " + plan.to());
+        parts.readOnlyMode().enter(Cause.TRANSFER, "leadership is being transferred to " + plan.to());
+        return await();
     }
 
-    /**
-     * Transfers leadership to the most up-to-date follower because this process stops.
-     *
-     * @param stepDown runs once that follower has started its election
-     * @return whether this node is no longer the primary
-     */
-    CompletionStage<Boolean> transferLeadershipOnStop(Runnable stepDown) {
-        BooleanSupplier isOver = () -> parts.primaryLog().currentEpoch().isEmpty();
-        return successor()
-                .map(member -> new Transfer(member, isOver, () -> false, stepDown).run())
-                .orElseGet(() -> CompletableFuture.completedFuture(true));
+    /** Only waits for the end of the transfer, where there is no primary that takes part. */
+    CompletionStage<Boolean> await() {
+        step();
+        return done;
     }
 
-    Optional<Member> successor() {
-        return parts.replication()
-                .furthestFollower()
-                .filter(member -> parts.primaryLog().isEstablished());
-    }
-
-    /**
-     * Waits until a member that has started an election is the primary.
-     *
-     * @return whether it is the primary before the time-out
-     */
-    CompletionStage<Boolean> awaitLeadership(Member of) {
-        return new Transfer(of, () -> isPrimary(of), isElecting, () -> {}).await();
-    }
-
-    private boolean isPrimary(Member member) {
-        return primary.get().equals(Optional.of(member));
-    }
-
-    /** One transfer. Guarded by its own monitor; the steps run one after the other. */
-    private final class Transfer {
-
-        private final Member to;
-        private final BooleanSupplier isOver;
-        private final BooleanSupplier isExtended;
-        private final Runnable electionStarted;
-        private final long startedMs;
-        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-
-        /** Set while the other member has been told to start an election. */
-        private boolean isTold;
-
-        /**
-         * @param isOver the condition that ends the transfer
-         * @param isExtended whether it continues beyond its time-out
-         */
-        Transfer(Member to, BooleanSupplier isOver, BooleanSupplier isExtended, Runnable electionStarted) {
-            this.isExtended = isExtended;
-            this.to = to;
-            this.isOver = isOver;
-            this.electionStarted = electionStarted;
-            this.startedMs = environment.clock().nowMs();
-        }
-
-        /** @return whether the transfer ended within its time-out */
-        CompletionStage<Boolean> run() {
-            LOG.info("Transferring leadership to " + to);
-            parts.readOnlyMode().enter(Cause.TRANSFER, "leadership is being transferred to " + to);
-            return await();
-        }
-
-        /** Only waits for the end of the transfer, where there is no primary that takes part. */
-        CompletionStage<Boolean> await() {
-            step();
-            return done;
-        }
-
-        private synchronized void step() {
-            Optional<Epoch> currentEpoch = parts.primaryLog().currentEpoch();
-            // Asked first: an election ends only after its winner is known.
-            boolean isLate = environment.clock().nowMs() - startedMs >= timeoutMs && !isExtended.getAsBoolean();
-            boolean hasEnded = isOver.getAsBoolean();
-            if (hasEnded || isLate) {
-                try {
-                    parts.readOnlyMode().leave(Cause.TRANSFER);
-                } finally { // leave() fails in a stopping server without beans; the caller still needs an answer
-                    done.complete(hasEnded);
-                }
-                return;
+    private synchronized void step() {
+        long nowMs = environment.clock().nowMs();
+        Optional<Epoch> currentEpoch = parts.primaryLog().currentEpoch();
+        // Asked first: an election ends only after its winner is known.
+        boolean isLate =
+                nowMs - waitingSinceMs >= timeoutMs && !plan.isExtended().getAsBoolean();
+        boolean hasEnded = plan.isOver().getAsBoolean();
+        if (hasEnded || isLate) {
+            try {
+                parts.readOnlyMode().leave(Cause.TRANSFER);
+            } finally { // leave() fails in a stopping server without beans; the caller still needs an answer
+                done.complete(hasEnded);
             }
-            if (currentEpoch.isPresent()
-                    && !isTold
-                    && parts.primaryLog().held(to) >= parts.primaryLog().end()) {
+            return;
+        }
+        if (currentEpoch.isPresent() && !isTold) {
+            boolean isPatient = nowMs - startedMs < plan.catchUpMs();
+            if (parts.primaryLog().held(plan.to()) >= parts.primaryLog().end() || plan.catchUpMs() > 0 && !isPatient) {
                 isTold = true;
-                environment.executor().execute(() -> tell(currentEpoch.get()));
+                environment.executor().execute(() -> tell(new Handover(currentEpoch.get(), plan.isForSlowness())));
+            } else if (isPatient && parts.replication().isHealthyFollower(plan.to())) {
+                waitingSinceMs = nowMs;
             }
-            environment.scheduler().after(STEP_MS, this::step);
         }
+        environment.scheduler().after(STEP_MS, this::step);
+    }
 
-        private void tell(Epoch over) {
-            Failure.staged(() -> parts.peers().apply(to).startElection(over))
-                    .whenComplete(checked((nothing, failure) -> {
-                        if (failure == null) {
-                            electionStarted.run();
-                        } else {
-                            LOG.log(
-                                    FINE,
-                                    Failure.unwrap(failure),
-                                    () -> to + " has not started an election; trying again");
-                            synchronized (this) {
-                                isTold = false;
-                            }
+    private void tell(Handover handover) {
+        Failure.staged(() -> parts.peers().apply(plan.to()).startElection(handover))
+                .whenComplete(checked((nothing, failure) -> {
+                    if (failure == null) {
+                        plan.electionStarted().run();
+                    } else {
+                        LOG.log(
+                                FINE,
+                                Failure.unwrap(failure),
+                                () -> plan.to() + " has not started an election; trying again");
+                        synchronized (this) {
+                            isTold = false;
                         }
-                    }));
-        }
+                    }
+                }));
     }
 }

@@ -11,6 +11,8 @@ import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.NodeReport;
+import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -45,6 +48,7 @@ public final class Membership {
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
     private final long timeoutMs;
+    private final Function<Member, Ping> introduction;
 
     /** A list that another node has reported, and that was newer than the stored one; empty if there is none. */
     private volatile Optional<Members> reported = Optional.empty();
@@ -68,13 +72,16 @@ public final class Membership {
     /**
      * @param configured the configured members; empty if there are none
      * @param timeoutMs the time-out of a change, including the wait for an earlier one, in milliseconds
+     * @param introduction the ping by which the primary asks a new node for its id
      */
     Membership(
             Member self,
             Optional<Members> configured,
             Leadership.Parts parts,
             Leadership.Environment environment,
-            long timeoutMs) {
+            long timeoutMs,
+            Function<Member, Ping> introduction) {
+        this.introduction = introduction;
         this.self = self;
         this.configured = configured;
         this.parts = parts;
@@ -141,11 +148,6 @@ public final class Membership {
                 own.end(),
                 members(),
                 own.known());
-    }
-
-    /** A pre-vote request of this node, for a call that must change nothing on the node that receives it. */
-    PreVoteRequest introduction() {
-        return preVoteRequest(parts.replica().position());
     }
 
     /**
@@ -254,10 +256,10 @@ public final class Membership {
         CompletableFuture<Optional<UUID>> introduced = new CompletableFuture<>();
         environment
                 .executor()
-                .execute(() -> Failure.staged(() -> parts.peers().apply(node).requestPreVote(introduction()))
-                        .whenComplete(checked((position, failure) -> {
+                .execute(() -> Failure.staged(() -> parts.peers().apply(node).ping(introduction.apply(node)))
+                        .whenComplete(checked((report, failure) -> {
                             try {
-                                introduced.complete(id(node, position, failure));
+                                introduced.complete(id(node, report, failure));
                             } catch (RuntimeException e) {
                                 introduced.completeExceptionally(e);
                             }
@@ -268,25 +270,21 @@ public final class Membership {
     }
 
     /** The id of a node that can be added; empty if the node did not report it. */
-    private Optional<UUID> id(Member node, LogPosition position, Throwable failure) {
+    private Optional<UUID> id(Member node, NodeReport report, Throwable failure) {
         if (failure == null) {
-            Optional<Member> alias = present().withId(position.node());
-            boolean isSelf = position.node().equals(parts.identity().load().node());
-            if (alias.isPresent() || isSelf) {
-                throw RequestRefusedException.membersUnchanged(
-                        node + " and " + alias.orElse(self) + " are the same node, " + position.node()
-                                + ", or one has a copy of the other's data directory");
+            Optional<Member> alias = present()
+                    .withId(report.node())
+                    .or(() -> Optional.of(new Member(report.url())).filter(present()::contains))
+                    .or(() -> Optional.of(self)
+                            .filter(any ->
+                                    report.node().equals(parts.identity().load().node())));
+            if (alias.isPresent()) {
+                throw RequestRefusedException.membersUnchanged(node + " and " + alias.get() + " are the same node, "
+                        + report.node() + ", or one has a copy of the other's data directory");
             }
-            return Optional.of(position.node());
+            return Optional.of(report.node());
         }
         Throwable cause = Failure.unwrap(failure);
-        boolean followsThisPrimary = cause instanceof ReplicationRefusedException led
-                && led.reason() == Reason.LED
-                && led.currentEpoch().equals(parts.primaryLog().currentEpoch());
-        if (followsThisPrimary) {
-            throw RequestRefusedException.membersUnchanged(node + " already follows this primary: it is one of "
-                    + present().list() + " under another URL, or was removed a moment ago");
-        }
         boolean knowsThisLog = cause instanceof ReplicationRefusedException refused
                 && refused.reason() != Reason.FOREIGN_LOG
                 && refused.currentEpoch()

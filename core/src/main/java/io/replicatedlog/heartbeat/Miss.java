@@ -1,5 +1,6 @@
 package io.replicatedlog.heartbeat;
 
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
 
 /**
@@ -10,6 +11,11 @@ import io.replicatedlog.protocol.Failure;
  *     network causes neither
  */
 public record Miss(String why, boolean isDefinite) {
+
+    /** Another member has answered at the address. The caller closes that connection, so that the name is looked up again. */
+    public static Miss ofWrongNode(Member other) {
+        return new Miss("its address leads to " + other, true);
+    }
 
     /** The miss of a call that failed. */
     public static Miss of(Throwable failure) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /**
  * The node id behind each member's URL: one node under two URLs must not count twice. A node id belongs to the URL that
@@ -46,6 +47,20 @@ public final class NodeIds {
             ids.put(member, id);
         }
         return other;
+    }
+
+    /**
+     * Records the id that a member has reported together with its own URL, which is surer than any claim.
+     *
+     * @param isPrimary whether this node is one. Its claims then stand, because it has counted acknowledgements by them
+     */
+    public synchronized void named(Member member, UUID id, BooleanSupplier isPrimary) {
+        if (!isPrimary.getAsBoolean()) {
+            ids.entrySet()
+                    .removeIf(known ->
+                            known.getValue().equals(id) && !known.getKey().equals(self));
+        }
+        claim(member, id);
     }
 
     /** The node id in a member's last answer; empty before the first one. */

@@ -1,7 +1,9 @@
 package io.replicatedlog.heartbeat;
 
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.logging.Logger;
 
@@ -30,9 +32,18 @@ public final class QuorumWatch {
      *
      * @param nodes the number of members
      * @param secondaries the number of secondaries that follow this epoch and are not unhealthy
+     * @param full those among them whose disks have no room
      */
-    public synchronized void judge(int nodes, int secondaries) {
+    public synchronized void judge(int nodes, int secondaries, List<Member> full) {
         Quorum quorum = Quorum.of(nodes, configured);
+        if (quorum.isMetWith(secondaries) && !quorum.isMetWith(secondaries - full.size())) {
+            String why = "no quorum has room: the disks of " + full + " are full; free disk space, or trim the log";
+            if (readOnlyMode.enter(Cause.ROOM, why)) {
+                LOG.warning(() -> "Appends are refused, because " + why);
+            }
+        } else if (readOnlyMode.leave(Cause.ROOM)) {
+            LOG.info("The disks of the secondaries no longer prevent appends");
+        }
         if (quorum.isMetWith(secondaries)) {
             if (readOnlyMode.leave(Cause.QUORUM)) {
                 LOG.info(() -> "Quorum: " + count(quorum, secondaries) + "; "

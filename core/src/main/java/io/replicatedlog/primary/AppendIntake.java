@@ -53,7 +53,18 @@ public record AppendIntake(
 
     /** One append of this node itself. A refusal is thrown at once, and is not confirmed. */
     public Append.Accepted append(Append append, OptionalInt timeoutMs) {
-        Appender appender = begin();
+        return append(begin(), append, timeoutMs);
+    }
+
+    /** As {@link #append(Append, OptionalInt)}, also while the secondaries have no room: the record of a trim precedes that trim. */
+    public Append.Accepted appendToMakeRoom(Append append, OptionalInt timeoutMs) {
+        return append(
+                readOnlyMode.isOnlyFor(ReadOnlyMode.Cause.ROOM) ? new Appender(clock.nowMs()) : begin(),
+                append,
+                timeoutMs);
+    }
+
+    private static Append.Accepted append(Appender appender, Append append, OptionalInt timeoutMs) {
         Append.Accepted accepted = appender.accept(append, timeoutMs);
         appender.replicateAndForce();
         return accepted;

@@ -2,7 +2,6 @@ package io.replicatedlog.primary;
 
 import io.replicatedlog.primary.ReplicationProgress.Call;
 import io.replicatedlog.protocol.Acknowledgement;
-import io.replicatedlog.speed.CallLoad;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -97,7 +96,7 @@ final class CallWindow {
     }
 
     /** Notes the content of the last call, which allows the next one. */
-    CallLoad sent(long nowMs, long end, int bytes) {
+    void sent(long nowMs, long end, int bytes) {
         Flight flight = flights.getLast();
         flight.isSent = true;
         flight.end = end;
@@ -105,10 +104,10 @@ final class CallWindow {
         flight.load = bytes();
         sentEnd = end;
         lastSentMs = nowMs;
-        if (!pace.isSmall(flight.load)) {
-            return CallLoad.BULK;
-        }
-        return bytes == 0 ? CallLoad.EMPTY : CallLoad.SMALL;
+    }
+
+    boolean isBulk() {
+        return !pace.isSmall(bytes());
     }
 
     /** Returns whether a call has joined others that are still in flight. */

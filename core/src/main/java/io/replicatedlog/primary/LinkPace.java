@@ -15,7 +15,7 @@ final class LinkPace {
 
     /**
      * No further call starts while this many large calls, or the bytes of this many full batches, are in flight. Each call has its own
-     * connection, and more of them would crowd out the keepalives if the link turns thin.
+     * connection, and more of them would crowd out the pings if the link turns thin.
      */
     static final int MAX_BATCHES = 4;
 

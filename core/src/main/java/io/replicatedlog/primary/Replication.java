@@ -12,19 +12,14 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.runtime.RequestRefusedException;
-import io.replicatedlog.speed.CallLoad;
-import io.replicatedlog.speed.NodeSpeeds;
-import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 
@@ -65,7 +61,6 @@ public final class Replication implements SecondaryReplicator.Listener {
     private volatile Map<Member, SecondaryReplicator> replicators = Map.of();
 
     private final CommitNotices notices;
-    private final NodeSpeeds speeds;
     private final Map<Member, Instant> unhealthySince = new ConcurrentHashMap<>();
     private final AtomicLong committedNotedMs;
 
@@ -77,6 +72,7 @@ public final class Replication implements SecondaryReplicator.Listener {
      *
      * @param self the address of this node
      * @param ids of the nodes that answer
+     * @param isFull whether a member, which may be this node, has no room on its disk
      * @param moved run when readers may see more entries
      * @param established tells {@code Leadership.onEstablished} and the node's readiness that the epoch is established
      * @param fenced called when a higher epoch has ended this one
@@ -86,6 +82,7 @@ public final class Replication implements SecondaryReplicator.Listener {
             NodeIds ids,
             Heartbeats heartbeats,
             QuorumWatch quorum,
+            Predicate<Member> isFull,
             ReadOnlyMode readOnlyMode,
             Clock clock,
             Scheduler scheduler,
@@ -119,7 +116,6 @@ public final class Replication implements SecondaryReplicator.Listener {
         this.log = log;
         this.factory = factory;
         this.node = node;
-        this.speeds = new NodeSpeeds(node.self(), node.clock());
         this.notices = new CommitNotices(
                 log::committed,
                 node.clock(),
@@ -166,7 +162,6 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     private void restartReplicators(Members members) {
-        speeds.reset();
         sendTo(members.receivers(node.self()));
         node.moved().run();
         replicators.values().forEach(SecondaryReplicator::reset);
@@ -280,28 +275,6 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     @Override
-    public void timed(Member member, long callMs, CallLoad load, NodeTimes reported) {
-        speeds.noteCall(member, callMs, load, reported);
-    }
-
-    @Override
-    public void timedOut(Member member, long callMs) {
-        if (node.heartbeats().health(member) == Health.HEALTHY) {
-            speeds.noteTimeout(member, callMs);
-        }
-    }
-
-    /** The measurements of the present epoch. */
-    public NodeSpeeds speeds() {
-        return speeds;
-    }
-
-    /** The members that stay far slower than the others, this node included; empty unless it is the primary. */
-    public List<SlowNode> slowNodes() {
-        return speeds.slowNodes(members());
-    }
-
-    @Override
     public void callEnded(SecondaryReplicator replicator) {
         notices.check();
         if (notices.isDue()) {
@@ -321,16 +294,13 @@ public final class Replication implements SecondaryReplicator.Listener {
             unhealthySince.putIfAbsent(
                     heartbeat.member(), Instant.ofEpochMilli(node.clock().wallClockMs()));
         }
-        if (heartbeat.before() != heartbeat.after()) {
-            judgeQuorum();
-        }
+        judgeQuorum(); // also because the room on a disk may have changed
         noteCommittedNowAndThen();
         SecondaryReplicator replicator = replicators.get(heartbeat.member());
         if (replicator != null) {
             replicator.health(heartbeat.before(), heartbeat.after());
         }
         if (heartbeat.after() == Health.UNHEALTHY) {
-            speeds.forget(heartbeat.member());
             stopSendingTo(heartbeat.member());
         }
     }
@@ -379,49 +349,52 @@ public final class Replication implements SecondaryReplicator.Listener {
      * The number of secondaries that count for the quorum: they follow this epoch, and are not unhealthy.
      */
     public int followers() {
-        return (int) members().stream()
+        return following().size();
+    }
+
+    private List<Member> following() {
+        return members().stream()
                 .filter(member -> log.isFollowedBy(member) && node.heartbeats().health(member) != Health.UNHEALTHY)
-                .count();
-    }
-
-    /** The healthy follower that holds most of the log; empty if there is none. */
-    public Optional<Member> furthestFollower() {
-        return members().stream().filter(this::isHealthyFollower).max(Comparator.comparingLong(log::held));
-    }
-
-    /** The healthy followers that cannot call this node, and offer to replace it. */
-    public List<Member> offersToLead() {
-        return replicators.values().stream()
-                .filter(SecondaryReplicator::offersToLead)
-                .map(SecondaryReplicator::member)
-                .filter(member -> members().contains(member) && isHealthyFollower(member))
                 .toList();
     }
 
     /**
-     * The secondaries that would have acknowledged a batch or an idle probe by now if links and disks were quick, with their health.
-     * One that rejects this primary is not among them.
+     * Returns whether a secondary would have acknowledged a batch or an idle probe by now if links and disks were quick. One that rejects
+     * this primary is not overdue.
      *
      * @param graceMs the time that a quick call may take
      */
-    public Map<Member, Health> overdue(long graceMs) {
-        Map<Member, Health> overdue = new LinkedHashMap<>();
-        replicators.forEach((member, replicator) -> {
-            if (replicator.isSilent(graceMs)) {
-                overdue.put(member, node.heartbeats().health(member));
-            }
-        });
-        return overdue;
+    public boolean isOverdue(Member member, long graceMs) {
+        SecondaryReplicator replicator = replicators.get(member);
+        return replicator != null && replicator.isSilent(graceMs);
+    }
+
+    /** Returns whether a secondary has answered its last heartbeat. */
+    public boolean isHealthy(Member member) {
+        return node.heartbeats().health(member) == Health.HEALTHY;
+    }
+
+    /** The time for which large batches have been in flight to a secondary; 0 without any. */
+    public long bulkMs(Member member) {
+        SecondaryReplicator replicator = replicators.get(member);
+        return replicator == null ? 0 : replicator.bulkMs();
     }
 
     /** Returns whether a secondary answers heartbeats, follows the epoch and counts. */
     public boolean isHealthyFollower(Member member) {
-        return log.isFollowedBy(member) && node.heartbeats().health(member) == Health.HEALTHY;
+        return log.isFollowedBy(member) && isHealthy(member);
     }
 
     /** Counts and judges under one lock, so that an older count cannot overtake a newer one. */
     private synchronized void judgeQuorum() {
-        log.members().ifPresent(members -> node.quorum().judge(members.list().size(), followers()));
+        log.members().ifPresent(members -> {
+            List<Member> following = following();
+            // A primary without room rejects appends by itself, with a more precise error.
+            List<Member> full = node.isFull().test(node.self())
+                    ? List.of()
+                    : following.stream().filter(node.isFull()).toList();
+            node.quorum().judge(members.list().size(), following.size(), full);
+        });
     }
 
     /** The state of each secondary, in the order of the members, then of the learners. */

@@ -4,7 +4,6 @@ import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.CallSize;
-import io.replicatedlog.speed.CallLoad;
 import io.replicatedlog.time.Backoff;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -162,8 +161,13 @@ public final class ReplicationProgress {
     }
 
     /** Notes the records of the call that was reserved last. No other call is reserved before. */
-    synchronized CallLoad sent(long nowMs, Records records) {
-        return window.sent(nowMs, records.end(), records.sizeInBytes());
+    synchronized void sent(long nowMs, Records records) {
+        window.sent(nowMs, records.end(), records.sizeInBytes());
+    }
+
+    /** The age of the oldest call, if so many bytes are in flight that their time depends on the bandwidth; otherwise 0. */
+    synchronized long bulkMs(long nowMs) {
+        return window.isBulk() ? nowMs - window.sinceMs().orElseThrow() : 0;
     }
 
     /** Returns whether a call has joined others that are still in flight. */
@@ -338,14 +342,12 @@ public final class ReplicationProgress {
     }
 
     /**
-     * Returns whether not even an idle probe has been acknowledged, while waiting can still help. It cannot once a message has
-     * outlasted all but the longest limit: a primary whose link is too thin for its log must let the others elect a successor.
+     * Returns whether not even an idle probe has been acknowledged.
      *
      * @param graceMs the time that a quick call may take
      */
     synchronized boolean isSilent(long nowMs, long graceMs) {
-        return overdueCalls < MAX_DOUBLINGS
-                && (acknowledgedMs.isEmpty() || nowMs - acknowledgedMs.getAsLong() >= limits.idleProbeMs() + graceMs);
+        return acknowledgedMs.isEmpty() || nowMs - acknowledgedMs.getAsLong() >= limits.idleProbeMs() + graceMs;
     }
 
     /** @param end the end of the primary's log */

@@ -13,11 +13,9 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.MismatchException;
-import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReplicationRefusedException;
-import io.replicatedlog.speed.CallLoad;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Progress;
 import io.replicatedlog.time.RetryPause;
@@ -64,9 +62,6 @@ public final class SecondaryReplicator {
     /** Cancels the next attempt after a failure. Guarded by the monitor. */
     private Runnable retry = () -> {};
 
-    /** True if the last acknowledgement in this epoch offered to replace this primary. */
-    private volatile boolean offersToLead;
-
     /** Set from a refusal for committed entries that this primary lacks, until the secondary has matched this epoch. */
     private volatile boolean isDiverged;
 
@@ -77,7 +72,7 @@ public final class SecondaryReplicator {
     private volatile boolean isRefusing;
 
     /** @param round in which the batch was read */
-    private record Sent(ReplicationProgress.Call call, Batch batch, long round, CallLoad load) {}
+    private record Sent(ReplicationProgress.Call call, Batch batch, long round) {}
 
     /** An answer that was not ignored, with the state before it. */
     private record Counted(
@@ -107,11 +102,6 @@ public final class SecondaryReplicator {
 
         /** The secondary follows the epoch and has answered, possibly without new entries. */
         void acknowledged(Member member);
-
-        /** A call has been acknowledged with the secondary's own times. */
-        default void timed(Member member, long callMs, CallLoad load, NodeTimes reported) {}
-
-        default void timedOut(Member member, long callMs) {}
 
         /** A call has ended well, and the next one has started if it was due. */
         default void callEnded(SecondaryReplicator replicator) {}
@@ -242,7 +232,6 @@ public final class SecondaryReplicator {
 
     /** Starts again after a change of the log or the epoch. */
     public void reset() {
-        offersToLead = false;
         isDiverged = false;
         isRefusing = false;
         progress.reset();
@@ -253,13 +242,12 @@ public final class SecondaryReplicator {
         return !isRefusing && progress.isSilent(nowMs(), graceMs);
     }
 
-    boolean isDiverged() {
-        return isDiverged;
+    long bulkMs() {
+        return progress.bulkMs(nowMs());
     }
 
-    /** As {@link Acknowledgement#offersToLead}, from the last acknowledgement. */
-    boolean offersToLead() {
-        return offersToLead;
+    boolean isDiverged() {
+        return isDiverged;
     }
 
     /** Updates the health from heartbeats, and aborts a call that exceeds its time limit. */
@@ -312,7 +300,8 @@ public final class SecondaryReplicator {
                 return;
             }
             told.set(batch.committed());
-            Sent sent = new Sent(call, batch, round, progress.sent(nowMs(), batch.records()));
+            progress.sent(nowMs(), batch.records());
+            Sent sent = new Sent(call, batch, round);
             wake();
             if (!progress.overlaps(call) || !handOver(sent)) {
                 send(sent);
@@ -351,24 +340,15 @@ public final class SecondaryReplicator {
                                 log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))
                 .whenComplete(checked((answer, failure) -> orFail(sent.call(), Optional.of(batch), () -> {
                     long tookNs = services.clock().nanoTime() - startNs;
-                    measure(sent, tookNs, answer, failure);
                     if (failure == null) {
+                        if (count > 0) {
+                            meters.acknowledged(count, tookNs);
+                        }
                         answered(sent, answer, tookNs);
                     } else {
                         failed(sent.call(), Optional.of(batch), Failure.unwrap(failure));
                     }
                 })));
-    }
-
-    private void measure(Sent sent, long tookNs, Acknowledgement answer, Throwable failure) {
-        if (failure == null) {
-            if (!sent.batch().records().isEmpty()) {
-                meters.acknowledged(sent.batch().records().count(), tookNs);
-            }
-            services.listener().timed(member, tookNs / 1_000_000, sent.load(), answer.times());
-        } else if (Failure.isTimeout(Failure.unwrap(failure))) {
-            services.listener().timedOut(member, tookNs / 1_000_000);
-        }
     }
 
     private void abandon(ReplicationProgress.Call call) {
@@ -381,9 +361,12 @@ public final class SecondaryReplicator {
     private void answered(Sent sent, Acknowledgement answer, long tookNs) {
         Optional<Member> alias = services.ids().claim(member, answer.node());
         if (alias.isPresent()) {
+            log.refused(member, sent.batch().currentEpoch());
+            services.listener().notFollowing(member);
+            peer.abort(); // the next connection looks the name up again
             throw new NotAcknowledgedException(
                     member + " and " + alias.get() + " are the same node, " + answer.node()
-                            + ", which counts once; remove one of the two URLs from the configuration",
+                            + ", which counts once; unless a stopped node's address was reused, remove one of the two URLs from the configuration",
                     false);
         }
         Batch batch = sent.batch();
@@ -426,7 +409,6 @@ public final class SecondaryReplicator {
         int failuresBefore = progress.status(end).failures();
         boolean isPossible = ReplicationProgress.isPossible(answer.end(), end);
         if (isPossible) {
-            offersToLead = answer.offersToLead();
             isRefusing = false;
             isDiverged = isDiverged && answer.end() < sent.batch().start();
             heldBefore = log.acknowledge(member, sent.batch().currentEpoch(), sent.round(), answer);

@@ -12,14 +12,12 @@ import java.util.UUID;
  * @param refill 0 for a complete node. Else, the node may lack entries that it has acknowledged, and this is the number
  *     of its current refill; the answer does not count until a batch confirms that number
  * @param members the version of the stored list of members; empty if the batch carried none
- * @param offersToLead whether the node cannot call the primary, but can call a majority
  */
-public record Acknowledgement(
-        UUID node, long end, long refill, Optional<Members.Version> members, boolean offersToLead, NodeTimes times) {
+public record Acknowledgement(UUID node, long end, long refill, Optional<Members.Version> members, NodeTimes times) {
 
-    /** The answer of a node that has no trouble to call the primary. */
+    /** An answer without times. */
     public Acknowledgement(UUID node, long end, long refill, Optional<Members.Version> members) {
-        this(node, end, refill, members, false, NodeTimes.NONE);
+        this(node, end, refill, members, NodeTimes.NONE);
     }
 
     /** The answer to a batch that carried no members. */
@@ -32,8 +30,8 @@ public record Acknowledgement(
         return refill == 0;
     }
 
-    /** The same answer, with what the node says about itself. */
-    public Acknowledgement with(boolean offers, NodeTimes measured) {
-        return new Acknowledgement(node, end, refill, members, offers, measured);
+    /** The same answer, with the times of its batch. */
+    public Acknowledgement with(NodeTimes measured) {
+        return new Acknowledgement(node, end, refill, members, measured);
     }
 }

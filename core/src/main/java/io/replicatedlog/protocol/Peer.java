@@ -1,6 +1,5 @@
 package io.replicatedlog.protocol;
 
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.Records;
 import java.util.UUID;
@@ -35,11 +34,18 @@ public interface Peer {
     CompletionStage<LogPosition> requestPreVote(PreVoteRequest request);
 
     /**
+     * Exchanges reports with the node.
+     *
+     * @return fails with {@link ReplicationRefusedException} if the node holds another log, or knows other members
+     */
+    CompletionStage<NodeReport> ping(Ping ping);
+
+    /**
      * Transfers leadership: the node starts an election at once.
      *
      * @return fails with {@link ReplicationRefusedException} if the node does not start one
      */
-    CompletionStage<Void> startElection(Epoch over);
+    CompletionStage<Void> startElection(Handover handover);
 
     /**
      * Requests the read index from the primary.

@@ -19,7 +19,6 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -35,7 +34,7 @@ public final class WireJson {
     private static final String MISMATCH = PROBLEM + "mismatch";
 
     /** Each method of {@code Json} would search the class path for it. */
-    private static final JsonProvider JSON = JsonProvider.provider();
+    static final JsonProvider JSON = JsonProvider.provider();
 
     private WireJson() {}
 
@@ -47,12 +46,11 @@ public final class WireJson {
                 .map(version -> ",\"members\":\"" + version + "\"")
                 .orElse("");
         NodeTimes own = acknowledgement.times();
-        String times = ",\"storeMs\":" + own.storeMs() + ",\"fsyncMs\":" + own.fsyncMs() + ",\"pauseMs\":"
-                + own.pauseMs() + ",\"peersMs\":" + own.peersMs();
+        String times = ",\"storeMs\":" + own.storeMs() + ",\"fsyncMs\":" + own.fsyncMs();
         return "{\"end\":" + acknowledgement.end() + ",\"node\":\"" + acknowledgement.node() + "\"" + refill + members
                 + times
                 + ",\"recordVersion\":" + RecordFormat.VERSION
-                + (acknowledgement.offersToLead() ? ",\"offersToLead\":true}" : "}");
+                + "}";
     }
 
     public static Acknowledgement acknowledgement(JsonObject json) {
@@ -61,12 +59,7 @@ public final class WireJson {
                 number(json, "end"),
                 json.containsKey("refill") ? number(json, "refill") : 0,
                 parsed(json, Members.Version::parse),
-                json.getBoolean("offersToLead", false),
-                new NodeTimes(
-                        json.getInt("storeMs", 0),
-                        json.getInt("fsyncMs", 0),
-                        json.getInt("pauseMs", 0),
-                        json.getInt("peersMs", NodeTimes.UNKNOWN)));
+                new NodeTimes(json.getInt("storeMs", 0), json.getInt("fsyncMs", 0)));
     }
 
     public static JsonObject write(LogPosition position) {
@@ -148,7 +141,6 @@ public final class WireJson {
                 .add("matched", request.matched())
                 .add("end", request.end());
         request.known().ifPresent(known -> json.add("known", write(known)));
-        request.keepalive().ifPresent(epoch -> json.add("keepalive", epoch));
         request.logId().ifPresent(log -> json.add("logId", log.toString()));
         request.members().ifPresent(members -> json.add("members", members.text()));
         return json.build();
@@ -166,13 +158,10 @@ public final class WireJson {
                         number(json, "matched"),
                         number(json, "end"),
                         parsed(json, Members::parse),
-                        known(json),
-                        json.containsKey("keepalive")
-                                ? OptionalLong.of(number(json, "keepalive"))
-                                : OptionalLong.empty()));
+                        known(json)));
     }
 
-    private static <T> T read(byte[] body, String what, Function<JsonObject, T> read) {
+    static <T> T read(byte[] body, String what, Function<JsonObject, T> read) {
         try (JsonReader reader = JSON.createReader(new ByteArrayInputStream(body))) {
             return read.apply(reader.readObject());
         } catch (JsonException | IllegalArgumentException | IllegalStateException e) {
@@ -180,15 +169,20 @@ public final class WireJson {
         }
     }
 
-    public static JsonObject write(Epoch currentEpoch) {
+    public static JsonObject write(Handover handover) {
         JsonObjectBuilder json = JSON.createObjectBuilder();
-        add(json, currentEpoch);
-        return json.build();
+        add(json, handover.over());
+        return (handover.isForSlowness() ? json.add("slow", true) : json).build();
     }
 
     /** @throws NotAcknowledgedException if the body is anything else */
-    public static Epoch currentEpoch(byte[] body) {
-        return read(body, "an epoch", json -> currentEpoch(json).orElseThrow(() -> bad("\"logId\" is missing")));
+    public static Handover handover(byte[] body) {
+        return read(
+                body,
+                "an epoch",
+                json -> new Handover(
+                        currentEpoch(json).orElseThrow(() -> bad("\"logId\" is missing")),
+                        json.getBoolean("slow", false)));
     }
 
     public static JsonObject write(ReadIndex index) {
@@ -254,7 +248,7 @@ public final class WireJson {
                 : Optional.empty();
     }
 
-    private static long number(JsonObject json, String member) {
+    static long number(JsonObject json, String member) {
         if (json.get(member) instanceof JsonNumber number && number.isIntegral()) {
             try {
                 return number.longValueExact();
@@ -266,7 +260,7 @@ public final class WireJson {
     }
 
     /** The members or their version; empty if the object has none. */
-    private static <T> Optional<T> parsed(JsonObject json, Function<String, T> parse) {
+    static <T> Optional<T> parsed(JsonObject json, Function<String, T> parse) {
         try {
             return json.containsKey("members") ? Optional.of(parse.apply(string(json, "members"))) : Optional.empty();
         } catch (IllegalArgumentException e) {
@@ -274,14 +268,14 @@ public final class WireJson {
         }
     }
 
-    private static JsonObject object(JsonObject json, String member) {
+    static JsonObject object(JsonObject json, String member) {
         if (json.get(member) instanceof JsonObject object) {
             return object;
         }
         throw bad("the object \"" + member + "\" is missing");
     }
 
-    private static UUID uuid(JsonObject json, String member) {
+    static UUID uuid(JsonObject json, String member) {
         return uuid(string(json, member), member);
     }
 
@@ -293,7 +287,7 @@ public final class WireJson {
         }
     }
 
-    private static String string(JsonObject json, String member) {
+    static String string(JsonObject json, String member) {
         if (json.get(member) instanceof JsonString text) {
             return text.getString();
         }

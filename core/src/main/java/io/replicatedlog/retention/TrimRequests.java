@@ -124,7 +124,7 @@ public final class TrimRequests {
     private CompletionStage<Outcome> record(Checked trim, String writer) {
         String message = "{\"from\":" + trim.from() + ",\"before\":" + trim.before() + "}";
         int members = primary.members().map(all -> all.list().size()).orElse(1);
-        return intake.append(Append.ofTrim(message, writer, trim.logId(), members), OptionalInt.of(RECORD_MS))
+        return intake.appendToMakeRoom(Append.ofTrim(message, writer, trim.logId(), members), OptionalInt.of(RECORD_MS))
                 .outcome();
     }
 

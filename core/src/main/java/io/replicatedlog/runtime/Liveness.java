@@ -11,6 +11,9 @@ public class Liveness {
     /** The name of the health check. Heartbeats look for the name, so that other applications do not count as nodes. */
     public static final String CHECK_NAME = "replicated-log";
 
+    /** The field of that check with the node's id. */
+    public static final String NODE_ID = "node";
+
     /** The possible failures. */
     public enum Cause {
         /** The storage has failed: the node stores nothing, and if the log is damaged, it serves no reads. */

@@ -19,6 +19,8 @@ public class ReadOnlyMode {
         RECOVERY,
         /** Too few nodes are reachable. */
         QUORUM,
+        /** Too few secondaries have room on their disks. */
+        ROOM,
         /** This primary is transferring its leadership to another node. */
         TRANSFER
     }
@@ -42,6 +44,7 @@ public class ReadOnlyMode {
             case DISK -> "the disk is not responding";
             case RECOVERY -> "no primary";
             case QUORUM -> "no quorum";
+            case ROOM -> "disks are full";
             case TRANSFER -> "leadership is being transferred";
         });
     }
@@ -51,6 +54,11 @@ public class ReadOnlyMode {
         return isReadOnly ? "READ_ONLY" : "READ_WRITE";
     }
 
+    /** Returns whether this cause is active, and no other. */
+    public boolean isOnlyFor(Cause cause) {
+        return Stream.of(Cause.values()).allMatch(other -> isFor(other) == (other == cause));
+    }
+
     /** Returns whether this cause is active. */
     public boolean isFor(Cause cause) {
         return reasons.of(cause).isPresent();
@@ -58,7 +66,9 @@ public class ReadOnlyMode {
 
     /** Returns whether appends are refused for another reason than a change of the primary. */
     public boolean isLasting() {
-        return isFor(Cause.STORAGE) || isFor(Cause.DISK) || isFor(Cause.QUORUM) && !isFor(Cause.RECOVERY);
+        return isFor(Cause.STORAGE)
+                || isFor(Cause.DISK)
+                || (isFor(Cause.QUORUM) || isFor(Cause.ROOM)) && !isFor(Cause.RECOVERY);
     }
 
     /**

@@ -74,6 +74,7 @@ public final class Replica {
     private final Refill refill;
 
     private final FsyncTime fsyncTime;
+    private final BatchWork work;
 
     /** The end of the primary's log at its last call; empty before the first call to this process. */
     private volatile OptionalLong primaryEnd = OptionalLong.empty();
@@ -133,16 +134,6 @@ public final class Replica {
 
         /** Readers may see more entries. Called without the monitor. */
         default void moved() {}
-
-        /** The times for an acknowledgement. Called without the monitor. */
-        default NodeTimes times(int storeMs) {
-            return NodeTimes.NONE;
-        }
-
-        /** Returns whether this node offers to replace the primary of an epoch. Called without the monitor. */
-        default boolean offersToReplace(Epoch epoch) {
-            return false;
-        }
     }
 
     /** The state of a replica. */
@@ -201,7 +192,8 @@ public final class Replica {
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
         this.comparison = new LogComparison(log, committed, epochGuard);
         this.refill = new Refill(log, store, random);
-        this.fsyncTime = new FsyncTime(clock);
+        this.fsyncTime = new FsyncTime(log, clock);
+        this.work = new BatchWork(clock);
     }
 
     // --- Batches of the primary
@@ -229,14 +221,14 @@ public final class Replica {
         Status before = status();
         Written written;
         try {
-            written = append(batch);
+            written = work.step(() -> append(batch));
         } catch (ReplicationRefusedException e) {
             if (e.reason() == ReplicationRefusedException.Reason.DIVERGED) {
                 listener.diverged(batch.currentEpoch(), e.getMessage());
             }
             throw e;
         }
-        return () -> answer(batch, force(batch, written), before, arrivedMs);
+        return () -> answer(batch, work.step(() -> force(batch, written)), before, arrivedMs);
     }
 
     private Acknowledgement answer(Batch batch, Acknowledgement acknowledgement, Status before, long arrivedMs) {
@@ -257,8 +249,8 @@ public final class Replica {
             LOG.info("Following primary " + batch.primary() + " in " + batch.currentEpoch() + ", from offset "
                     + before.end() + " on");
         }
-        return acknowledgement.with(
-                listener.offersToReplace(batch.currentEpoch()), listener.times((int) (clock.nowMs() - arrivedMs)));
+        return acknowledgement.with(new NodeTimes(
+                (int) (clock.nowMs() - arrivedMs), (int) fsyncTime.last().ms()));
     }
 
     /** The steps are those of the receiver of AppendEntries (Ongaro and Ousterhout, 2014, figure 2). */
@@ -326,7 +318,7 @@ public final class Replica {
         long incarnation = written.incarnation();
 
         // Force without the monitor, so that votes and other batches do not wait for the disk.
-        fsyncTime.force(log, !batch.records().isEmpty(), written.end());
+        fsyncTime.force(!batch.records().isEmpty(), written.end());
 
         synchronized (this) {
             // Acknowledge what is durable and matches, unless the storage was reopened or the epoch ended meanwhile.
@@ -498,7 +490,8 @@ public final class Replica {
      */
     public synchronized OptionalLong voteForItself(LongFunction<OptionalLong> next) {
         OptionalLong chosen = next.apply(store.load().epoch());
-        chosen.ifPresent(epoch -> store.update(before -> before.voted(new Vote(epoch, before.node()))));
+        chosen.ifPresent(epoch ->
+                fsyncTime.ofIdentity(() -> store.update(before -> before.voted(new Vote(epoch, before.node())))));
         return chosen;
     }
 
@@ -739,9 +732,12 @@ public final class Replica {
         return hasCaughtUp;
     }
 
-    /** The time that the fsync of the last entries has taken, or is taking, in milliseconds. */
-    public long fsyncMs() {
-        return fsyncTime.ms();
+    public FsyncTime fsyncs() {
+        return fsyncTime;
+    }
+
+    public BatchWork work() {
+        return work;
     }
 
     /** The number of the primary's calls that this process has answered. */

@@ -70,6 +70,7 @@ public final class Storage implements AutoCloseable {
     private String unrepaired = "";
 
     private volatile Optional<LastBackup> lastBackup;
+    private volatile boolean hasRoom = true;
     private volatile boolean isClosing;
     private volatile List<String> keptFiles = List.of();
 
@@ -210,6 +211,11 @@ public final class Storage implements AutoCloseable {
         return divergence;
     }
 
+    /** Returns whether the disk had room for entries at the last {@link #check}. Does not wait for the disk. */
+    public boolean hasRoom() {
+        return hasRoom;
+    }
+
     /** The failure of the storage, with the remedy; empty while the storage works. */
     public Optional<String> failure() {
         return files.flatMap(Files::failure).map(Throwable::getMessage);
@@ -257,6 +263,7 @@ public final class Storage implements AutoCloseable {
     public void check() {
         files.filter(opened -> mending.tryLock()).ifPresent(opened -> {
             try {
+                hasRoom = opened.log().hasRoom();
                 boolean hasFoundChange = opened.log().inspect();
                 restoreIdentity(opened);
                 opened.failure().ifPresent(this::report);

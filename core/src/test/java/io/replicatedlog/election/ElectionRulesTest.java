@@ -79,7 +79,7 @@ class ElectionRulesTest {
     void shouldWaitForTheElectionTimeoutIfThePrimaryAnswers() {
         probesASilentPrimary();
 
-        node.third.refusesPreVote(Reason.LED, LAST_EPOCH + 1);
+        node.third.answersPingAs(3);
         node.passes(TIMEOUT_MS / 2 - 1);
 
         assertThat(node.preVotes()).isZero();
@@ -101,8 +101,12 @@ class ElectionRulesTest {
     /** The third member is the primary, and is silent for half the election time-out. */
     private void probesASilentPrimary() {
         node.receivesHeartbeat(3, LAST_EPOCH + 1);
-        node.passes(TIMEOUT_MS / 2);
-        assertThat(node.third.preVoteRequests()).hasSize(1);
+        node.passes(0);
+        node.third.answersPingAs(3);
+        node.passes(TIMEOUT_MS / 2 - 1);
+        assertThat(node.third.hasPendingPing()).isFalse();
+        node.passes(1);
+        assertThat(node.third.hasPendingPing()).isTrue();
         assertThat(node.preVotes()).isZero();
     }
 
@@ -163,11 +167,9 @@ class ElectionRulesTest {
         node.winsElection();
         node.second.fences(30);
         node.passes(0);
-        node.leadership.askMembers();
-        node.passes(0);
         int before = node.preVotes();
 
-        node.second.knowsMembers(members(3).inEpoch(30));
+        node.second.rejectsPing(members(3).inEpoch(30));
 
         node.passes(TIMEOUT_MS - 1);
         assertThat(node.preVotes()).isEqualTo(before);
@@ -309,15 +311,12 @@ class ElectionRulesTest {
     @Test
     void shouldLeaveItsCandidateTheTimeAlthoughAMemberReportsItsNewerList() {
         node.votesFor(3, 7);
-        node.leadership.askMembers();
         node.passes(0);
 
-        node.second.knowsMembers(node.stored().members().orElseThrow().inEpoch(7));
+        node.second.rejectsPing(node.stored().members().orElseThrow().inEpoch(7));
         node.passes(TIMEOUT_MS / 2);
 
-        assertThat(node.preVotes())
-                .as("the request for the members, and no other")
-                .isOne();
+        assertThat(node.preVotes()).isZero();
     }
 
     @Test

@@ -7,7 +7,10 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.Handover;
+import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NotAcknowledgedException;
+import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.ReplicationRefusedException;
@@ -26,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 /** Another member. The test answers the last call of each kind; records come from the member's log. */
 final class FakeMember implements UnaskedPeer {
 
+    private final int number;
     private final UUID node;
     private final Log log;
     private final List<PreVoteRequest> preVoteRequests = new ArrayList<>();
@@ -40,11 +44,13 @@ final class FakeMember implements UnaskedPeer {
     private CompletableFuture<Acknowledgement> acknowledgement;
     private CompletableFuture<Records> page;
     private boolean isDelayingPages;
-    private int keepalives;
-    private Optional<LogPosition> acceptsKeepalives = Optional.empty();
+    private CompletableFuture<NodeReport> ping;
+    private int claims;
+    private boolean acceptsClaims;
 
     FakeMember(int number, Log log) {
         this.node = SampleMembers.node(number);
+        this.number = number;
         this.log = log;
     }
 
@@ -52,15 +58,21 @@ final class FakeMember implements UnaskedPeer {
 
     @Override
     public CompletionStage<LogPosition> requestPreVote(PreVoteRequest request) {
-        if (request.keepalive().isPresent()) {
-            keepalives++;
-            return acceptsKeepalives
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> CompletableFuture.failedFuture(new ConnectException("Connection refused")));
-        }
         preVoteRequests.add(request);
         preVote = new CompletableFuture<>();
         return preVote;
+    }
+
+    @Override
+    public CompletionStage<NodeReport> ping(Ping sent) {
+        if (sent.epoch() != Ping.NO_EPOCH) {
+            claims++;
+            return acceptsClaims
+                    ? CompletableFuture.completedFuture(SampleMembers.report(number))
+                    : CompletableFuture.failedFuture(new ConnectException("Connection refused"));
+        }
+        ping = new CompletableFuture<>();
+        return ping;
     }
 
     @Override
@@ -71,8 +83,8 @@ final class FakeMember implements UnaskedPeer {
     }
 
     @Override
-    public CompletionStage<Void> startElection(Epoch over) {
-        transfers.add(over);
+    public CompletionStage<Void> startElection(Handover handover) {
+        transfers.add(handover.over());
         return electionStarted;
     }
 
@@ -107,13 +119,22 @@ final class FakeMember implements UnaskedPeer {
 
     // --- answers
 
-    /** Accepts all keepalives from now on. */
-    void acceptsKeepalives(LogPosition position) {
-        acceptsKeepalives = Optional.of(position);
+    /** Accepts all claims from now on. */
+    void acceptsClaims() {
+        acceptsClaims = true;
     }
 
-    int keepalives() {
-        return keepalives;
+    int claims() {
+        return claims;
+    }
+
+    /** Responds to the last ping without a claim, as the member with this number. */
+    void answersPingAs(int member) {
+        ping.complete(SampleMembers.report(member));
+    }
+
+    boolean hasPendingPing() {
+        return ping != null && !ping.isDone();
     }
 
     /** Grants the pre-vote. */
@@ -155,9 +176,17 @@ final class FakeMember implements UnaskedPeer {
                 new Acknowledgement(node, end, refill, last.members().map(Members::version)));
     }
 
-    /** Refuses with a newer list of members. */
+    /** Refuses the pre-vote with a newer list of members. */
     void knowsMembers(Members newer) {
-        preVote.completeExceptionally(new ReplicationRefusedException(
+        reject(preVote, newer);
+    }
+
+    void rejectsPing(Members newer) {
+        reject(ping, newer);
+    }
+
+    private static void reject(CompletableFuture<?> call, Members newer) {
+        call.completeExceptionally(new ReplicationRefusedException(
                 Reason.MEMBERS_CHANGED,
                 "it knows newer ones",
                 Optional.of(new Epoch(SampleMembers.LOG, SampleNode.LAST_EPOCH)),
@@ -172,12 +201,12 @@ final class FakeMember implements UnaskedPeer {
 
     /** Fails with a time-out. */
     void isUnreachable() {
-        preVote.completeExceptionally(new NotAcknowledgedException("connection refused", false));
+        ping.completeExceptionally(new NotAcknowledgedException("connection refused", false));
     }
 
     /** Refuses the connection: the process has ended. */
     void refusesConnections() {
-        preVote.completeExceptionally(new UncheckedIOException(new ConnectException("Connection refused")));
+        ping.completeExceptionally(new UncheckedIOException(new ConnectException("Connection refused")));
     }
 
     /** Refuses because the member follows a higher epoch. */

@@ -54,11 +54,11 @@ class MemberReadinessTest {
     void shouldLearnOfItsRemovalAlthoughItStartsNoElections() {
         SampleNode manual = new SampleNode(Configured.MANUAL).holding("a");
         manual.storesMembers(3);
-        manual.started().leadership.reachability().start();
+        manual.started();
         assertThat(manual.leadership.membership().isMember()).isTrue();
 
-        manual.startsPreVote();
-        manual.second.knowsMembers(manual.stored().members().orElseThrow().left(SampleMembers.member(1)));
+        manual.passes(0);
+        manual.second.rejectsPing(manual.stored().members().orElseThrow().left(SampleMembers.member(1)));
 
         assertThat(manual.leadership.membership().isMember()).isFalse();
         assertThat(manual.electionEpochs()).isEmpty();

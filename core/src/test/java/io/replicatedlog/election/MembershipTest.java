@@ -1,6 +1,5 @@
 package io.replicatedlog.election;
 
-import static io.replicatedlog.election.SampleMembers.hasNoLog;
 import static io.replicatedlog.election.SampleMembers.member;
 import static io.replicatedlog.election.SampleMembers.members;
 import static io.replicatedlog.election.SampleNode.LAST_EPOCH;
@@ -67,7 +66,7 @@ class MembershipTest {
     @Test
     void shouldAddANodeAsALearnerAndMakeItAMemberOnceItHoldsTheLog() {
         CompletableFuture<Outcome> added = add(4);
-        node.fourth.grantsPreVote(hasNoLog(4));
+        node.fourth.answersPingAs(4);
         node.passes(0);
         assertThat(node.stored().members().orElseThrow().isLearner(member(4)))
                 .as("stored as a learner")
@@ -99,7 +98,7 @@ class MembershipTest {
                 .hasMessageContaining("http://node4:8080 cannot be added: connection refused");
 
         CompletableFuture<Outcome> alias = add(4);
-        node.fourth.grantsPreVote(hasNoLog(3));
+        node.fourth.answersPingAs(3);
         node.passes(0);
         assertThatThrownBy(alias::join)
                 .hasMessageContaining("http://node4:8080 and http://node3:8080 are the same node");
@@ -142,7 +141,7 @@ class MembershipTest {
     void shouldMakeOneChangeAtATime() {
         remove(3);
         CompletableFuture<Outcome> second = add(3);
-        node.third.grantsPreVote(hasNoLog(3));
+        node.third.answersPingAs(3);
         node.passes(0);
         assertThat(present().isLearner(member(3)))
                 .as("before another member has stored the first change")
@@ -159,7 +158,7 @@ class MembershipTest {
     void shouldFailIfTheLastChangeIsStillInProgress() {
         remove(3);
         CompletableFuture<Outcome> second = add(3);
-        node.third.grantsPreVote(hasNoLog(3));
+        node.third.answersPingAs(3);
         node.second.doesNotAcknowledge();
         node.passes(3 * TIMEOUT_MS);
 
@@ -306,7 +305,13 @@ class MembershipTest {
     private Members started(Identity stored, Members configured) {
         SampleNode restarted = new SampleNode(Configured.PLAIN);
         restarted.identity.update(any -> stored);
-        new Membership(NOW, Optional.ofNullable(configured), restarted.parts, restarted.environment, TIMEOUT_MS)
+        new Membership(
+                        NOW,
+                        Optional.ofNullable(configured),
+                        restarted.parts,
+                        restarted.environment,
+                        TIMEOUT_MS,
+                        any -> null)
                 .followOwnAddress();
         return restarted.identity.load().members().orElseThrow();
     }

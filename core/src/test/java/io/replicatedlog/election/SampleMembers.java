@@ -7,10 +7,13 @@ import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
+import io.replicatedlog.protocol.NodeReport;
+import io.replicatedlog.protocol.Timing;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** Members, numbered from 1, and the positions of their logs. Tests examine the first one. */
@@ -141,5 +144,10 @@ final class SampleMembers {
                 own.isComplete(),
                 knowsALog ? Optional.of(members(members)) : Optional.empty(),
                 1);
+    }
+
+    /** The report of a healthy secondary. */
+    static NodeReport report(int number) {
+        return new NodeReport(node(number), member(number).url(), Set.of(), 0, Timing.NONE, Timing.NONE, 1);
     }
 }

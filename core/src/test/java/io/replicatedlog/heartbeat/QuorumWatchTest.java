@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,17 +26,17 @@ class QuorumWatchTest {
     @Test
     void shouldAcceptAppendsOnlyWithAQuorum() {
         readOnlyMode.leave(Cause.RECOVERY);
-        watch.judge(5, 1);
+        watch.judge(5, 1, List.of());
         assertThat(readOnlyMode.reason())
                 .hasValueSatisfying(why ->
                         assertThat(why).contains("no quorum").contains("2 of 5").contains("3 needed"));
 
-        watch.judge(5, 2);
+        watch.judge(5, 2, List.of());
         assertThat(readOnlyMode.reason()).isEmpty();
-        watch.judge(5, 4);
+        watch.judge(5, 4, List.of());
         assertThat(readOnlyMode.reason()).isEmpty();
-        watch.judge(5, 1);
-        watch.judge(5, 0);
+        watch.judge(5, 1, List.of());
+        watch.judge(5, 0, List.of());
         assertThat(readOnlyMode.reason())
                 .as("the latest count")
                 .hasValueSatisfying(why -> assertThat(why).contains("1 of 5"));
@@ -44,11 +45,11 @@ class QuorumWatchTest {
     @Test
     void shouldLogALostAndARestoredQuorumOnce() {
         readOnlyMode.leave(Cause.RECOVERY);
-        watch.judge(5, 2);
-        watch.judge(5, 3);
-        watch.judge(5, 1);
-        watch.judge(5, 0);
-        watch.judge(5, 2);
+        watch.judge(5, 2, List.of());
+        watch.judge(5, 3, List.of());
+        watch.judge(5, 1, List.of());
+        watch.judge(5, 0, List.of());
+        watch.judge(5, 2, List.of());
 
         assertThat(lines.at(WARNING)).hasSize(1);
         assertThat(lines.at(INFO))
@@ -59,13 +60,13 @@ class QuorumWatchTest {
     @Test
     void shouldNeedAMajorityOfTheCurrentMembers() {
         readOnlyMode.leave(Cause.RECOVERY);
-        watch.judge(3, 1);
+        watch.judge(3, 1, List.of());
         assertThat(readOnlyMode.reason()).isEmpty();
 
-        watch.judge(5, 1);
+        watch.judge(5, 1, List.of());
         assertThat(readOnlyMode.reason())
                 .hasValueSatisfying(why -> assertThat(why).contains("2 of 5").contains("3 needed"));
-        watch.judge(1, 0);
+        watch.judge(1, 0, List.of());
         assertThat(readOnlyMode.reason()).isEmpty();
     }
 
@@ -74,21 +75,21 @@ class QuorumWatchTest {
         readOnlyMode.leave(Cause.RECOVERY);
         QuorumWatch configured = new QuorumWatch(OptionalInt.of(4), readOnlyMode);
 
-        configured.judge(5, 2);
+        configured.judge(5, 2, List.of());
         assertThat(readOnlyMode.reason())
                 .hasValueSatisfying(why -> assertThat(why).contains("4 needed"));
-        configured.judge(5, 3);
+        configured.judge(5, 3, List.of());
         assertThat(readOnlyMode.reason()).isEmpty();
-        configured.judge(3, 1);
+        configured.judge(3, 1, List.of());
         assertThat(readOnlyMode.reason())
                 .hasValueSatisfying(why -> assertThat(why).contains("3 needed"));
-        configured.judge(3, 2);
+        configured.judge(3, 2, List.of());
         assertThat(readOnlyMode.reason()).isEmpty();
     }
 
     @Test
     void shouldNotChangeOtherCauses() {
-        watch.judge(5, 4);
+        watch.judge(5, 4, List.of());
 
         assertThat(readOnlyMode.reason())
                 .hasValueSatisfying(why -> assertThat(why).contains("recovering"));

@@ -36,7 +36,7 @@ class OverlappingCallsTest extends SampleReplicator {
     void shouldOverlapCallsOnlyWhereTheyWaitForTheNetwork(String name, int tripMs, int fsyncMs, int calls) {
         wake();
         node.time.advance(tripMs + fsyncMs);
-        answer(0, acknowledgement(0, 0).with(false, new NodeTimes(fsyncMs, fsyncMs, 0, NodeTimes.UNKNOWN)));
+        answer(0, acknowledgement(0, 0).with(new NodeTimes(fsyncMs, fsyncMs)));
 
         send(3);
 

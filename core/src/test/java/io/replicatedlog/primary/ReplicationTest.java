@@ -244,27 +244,6 @@ class ReplicationTest extends SampleReplication {
         assertThat(replication.status(secondary(2)).orElseThrow().lag()).isEqualTo(2);
     }
 
-    /** A stopping primary transfers its leadership to this follower. */
-    @Test
-    void shouldFindTheHealthyFollowerWithTheLongestLog() {
-        start(0);
-        assertThat(replication.furthestFollower()).as("no follower").isEmpty();
-        node.append("a", 1);
-        node.append("b", 1);
-        answerHeartbeat(1);
-        answerHeartbeat(2);
-        answer(one, 1);
-        answer(two, 2);
-        assertThat(replication.furthestFollower()).contains(secondary(2));
-
-        missHeartbeat(2);
-        assertThat(replication.furthestFollower())
-                .as("the other secondary is suspected")
-                .contains(secondary(1));
-        node.primary.refused(secondary(1), FIRST);
-        assertThat(replication.furthestFollower()).isEmpty();
-    }
-
     @Test
     void shouldCallEachSecondaryOnceForALinearizableRead() {
         start(0);

@@ -59,6 +59,7 @@ abstract class SampleReplication {
                     node.ids,
                     heartbeats,
                     new QuorumWatch(OptionalInt.empty(), readOnlyMode),
+                    any -> false,
                     readOnlyMode,
                     node.time,
                     node.time,

@@ -170,7 +170,7 @@ class SecondaryReplicatorTest extends SampleReplicator {
         assertThat(node.primary.held(secondary(2))).isZero();
         assertThat(node.primary.isFollowedBy(secondary(2))).isFalse();
         assertThat(waiter).isNotDone();
-        assertThat(told).containsExactly("acknowledged by secondary1");
+        assertThat(told).containsExactly("acknowledged by secondary1", "not followed by secondary2");
         assertThat(lines.at(WARNING)).as("the log line").hasSize(1);
     }
 

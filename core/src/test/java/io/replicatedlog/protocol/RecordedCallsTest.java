@@ -104,8 +104,12 @@ class RecordedCallsTest {
             case "POST " + INTERNAL + "replicate" ->
                 assertThat(holdersInOrder(Batch.decode(sent).encode())).isEqualTo(holdersInOrder(sent));
             case "POST " + INTERNAL + "promise" -> assertSays(WireJson.write(WireJson.voteRequest(sent)), sent);
-            case "POST " + INTERNAL + "question" -> assertSays(WireJson.write(WireJson.preVoteRequest(sent)), sent);
-            case "POST " + INTERNAL + "stand" -> assertSays(WireJson.write(WireJson.currentEpoch(sent)), sent);
+            case "POST " + INTERNAL + "question" ->
+                PingJson.ping(sent)
+                        .ifPresentOrElse(
+                                ping -> assertIsKeepalive(PingJson.write(ping), json(sent)),
+                                () -> assertSays(WireJson.write(WireJson.preVoteRequest(sent)), sent));
+            case "POST " + INTERNAL + "stand" -> assertSays(WireJson.write(WireJson.handover(sent)), sent);
             default -> assertThat(sent).as("a call without a body").isEmpty();
         }
     }
@@ -167,9 +171,22 @@ class RecordedCallsTest {
                 + digits.substring(end);
     }
 
-    /** The written object may have additional members. */
+    /** The release reads a ping as a pre-vote request, and ignores the position in it. */
+    private static void assertIsKeepalive(JsonObject written, JsonObject recorded) {
+        assertThat(WireJson.preVoteRequest(written.toString().getBytes(UTF_8)).end())
+                .isZero();
+        assertThat(written.entrySet())
+                .containsAll(recorded.entrySet().stream()
+                        .filter(field -> !Set.of("matched", "end").contains(field.getKey()))
+                        .toList());
+    }
+
+    /** The written object may have additional members. The release does without those of an acknowledgement that pings now carry. */
     private static void assertSays(JsonObject written, byte[] recorded) {
-        assertThat(written.entrySet()).containsAll(json(recorded).entrySet());
+        assertThat(written.entrySet())
+                .containsAll(json(recorded).entrySet().stream()
+                        .filter(field -> !Set.of("pauseMs", "peersMs").contains(field.getKey()))
+                        .toList());
     }
 
     private static JsonObject json(byte[] body) {

@@ -49,11 +49,9 @@ class WireJsonTest {
         Acknowledgement plain = new Acknowledgement(NODE, 17, 0);
         assertThat(parse(WireJson.write(plain)).getInt("recordVersion")).isEqualTo(3);
 
-        for (int peersMs : new int[] {NodeTimes.UNKNOWN, 0, 6}) {
-            Acknowledgement timed = plain.with(false, new NodeTimes(3, 4, 5, peersMs));
+        Acknowledgement timed = plain.with(new NodeTimes(3, 4));
 
-            assertThat(WireJson.acknowledgement(parse(WireJson.write(timed)))).isEqualTo(timed);
-        }
+        assertThat(WireJson.acknowledgement(parse(WireJson.write(timed)))).isEqualTo(timed);
     }
 
     @Test
@@ -89,9 +87,6 @@ class WireJsonTest {
                     .isEqualTo(vote);
             assertThat(WireJson.preVoteRequest(bytes(WireJson.write(preVote).toString())))
                     .isEqualTo(preVote);
-            assertThat(WireJson.preVoteRequest(
-                            bytes(WireJson.write(preVote.asKeepalive(8)).toString())))
-                    .isEqualTo(preVote.asKeepalive(8));
         }
     }
 
@@ -102,15 +97,18 @@ class WireJsonTest {
         assertThat(WireJson.readIndex(parse(WireJson.write(written).toString())))
                 .isEqualTo(written);
         refuses(() -> WireJson.readIndex(parse("{\"committed\":7}")));
-        refuses(() -> WireJson.readIndex(WireJson.write(EPOCH)));
+        refuses(() -> WireJson.readIndex(WireJson.write(new Handover(EPOCH, false))));
     }
 
     @Test
-    void shouldReadTheEpochThatItWroteAndRefuseOtherBodies() {
-        assertThat(WireJson.currentEpoch(bytes(WireJson.write(EPOCH).toString())))
-                .isEqualTo(EPOCH);
+    void shouldReadTheHandoverThatItWroteAndRefuseOtherBodies() {
+        for (Handover written : List.of(new Handover(EPOCH, false), new Handover(EPOCH, true))) {
+            assertThat(WireJson.handover(bytes(WireJson.write(written).toString())))
+                    .isEqualTo(written);
+        }
 
-        String valid = WireJson.write(new Epoch(new UUID(1, 1), 7)).toString();
+        String valid = WireJson.write(new Handover(new Epoch(new UUID(1, 1), 7), false))
+                .toString();
         for (String body : List.of(
                 "",
                 "{",
@@ -120,7 +118,7 @@ class WireJsonTest {
                 valid.replace("\"epoch\"", "\"era\""),
                 valid.replace(":7", ":7.5"),
                 valid.replace("logId\":\"", "logId\":\"x"))) {
-            refuses(() -> WireJson.currentEpoch(bytes(body)));
+            refuses(() -> WireJson.handover(bytes(body)));
         }
     }
 

@@ -47,14 +47,17 @@ final class LastingFaults {
     void inject() {
         Node node = paced.cluster.primary().filter(any -> random.nextBoolean()).orElseGet(paced.cluster::randomNode);
         boolean hitsAll = random.nextBoolean();
-        List<Node> peers = paced.others(node).stream().filter(any -> hitsAll || random.nextBoolean()).toList();
+        List<Node> peers = paced.others(node).stream()
+                .filter(any -> hitsAll || random.nextBoolean())
+                .toList();
         Type type = Type.values()[random.nextInt(Type.values().length)];
         note(node + " " + type + " " + peers);
         inject(type, node, peers);
     }
 
     private void inject(Type type, Node node, List<Node> peers) {
-        Consumer<Consumer<Wire>> outbound = fault -> peers.forEach(peer -> fault.accept(paced.cluster.wire(node, peer)));
+        Consumer<Consumer<Wire>> outbound =
+                fault -> peers.forEach(peer -> fault.accept(paced.cluster.wire(node, peer)));
         Consumer<Consumer<Wire>> inbound = fault -> peers.forEach(peer -> fault.accept(paced.cluster.wire(peer, node)));
         switch (type) {
             case KILLED -> node.kill();

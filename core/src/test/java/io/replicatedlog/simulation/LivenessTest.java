@@ -71,6 +71,7 @@ class LivenessTest {
     }
 
     private static Optional<Node> newestPrimary(PacedCluster paced) {
-        return paced.cluster.primaries().stream().max(Comparator.comparingLong(node -> node.identity().epoch()));
+        return paced.cluster.primaries().stream()
+                .max(Comparator.comparingLong(node -> node.identity().epoch()));
     }
 }

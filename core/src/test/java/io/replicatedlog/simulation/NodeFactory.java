@@ -3,6 +3,7 @@ package io.replicatedlog.simulation;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -68,7 +70,8 @@ final class NodeFactory {
                 stores(),
                 connections(),
                 new ReplicatedLogNode.Runtime(
-                        new ReplicatedLogNode.Threads(machine::executeInPool, machine, machine, machine::executeOnDisk, Runnable::run),
+                        new ReplicatedLogNode.Threads(
+                                machine::executeInPool, machine, machine, machine::executeOnDisk, Runnable::run),
                         machine,
                         machine,
                         run.kind == Kind.EQUAL_EPOCHS ? new EqualEpochSteps(run.random) : run.random,
@@ -202,8 +205,8 @@ final class NodeFactory {
             }
 
             @Override
-            public Heartbeats.Probe heartbeat(Member to) {
-                return remote(to).heartbeats();
+            public Heartbeats.Probe heartbeat(Member to, Function<UUID, Optional<Miss>> identify) {
+                return remote(to).heartbeats(identify);
             }
         };
     }

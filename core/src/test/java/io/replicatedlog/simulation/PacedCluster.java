@@ -182,7 +182,8 @@ final class PacedCluster {
 
     /** Appends messages in one request, for a majority. */
     CompletableFuture<PendingAppends.Outcome> append(Node primary, int messages, int bytesEach) {
-        return append(primary, Collections.nCopies(messages, "x".repeat(bytesEach).getBytes(UTF_8)));
+        return append(
+                primary, Collections.nCopies(messages, "x".repeat(bytesEach).getBytes(UTF_8)));
     }
 
     CompletableFuture<PendingAppends.Outcome> append(Node primary, List<byte[]> messages) {

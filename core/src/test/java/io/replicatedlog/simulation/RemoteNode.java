@@ -2,15 +2,17 @@ package io.replicatedlog.simulation;
 
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.Miss;
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.Handover;
 import io.replicatedlog.protocol.MismatchException;
+import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.Peer;
+import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.VoteRequest;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The calls of one node to another. Checks the invariants of replication and votes in each call. */
@@ -47,12 +50,15 @@ class RemoteNode implements Peer {
     }
 
     /** Creates the probe that asks whether the other node is alive. */
-    Heartbeats.Probe heartbeats() {
+    Heartbeats.Probe heartbeats(Function<UUID, Optional<Miss>> identify) {
         HeartbeatInvariants.Series series = caller.heartbeatInvariants.watch(addressed);
         return () -> {
             Node called = called();
             series.sent();
             return call(() -> called.disk.liveness().failure().map(why -> new Miss(why, true)), false)
+                    .thenApply(miss -> miss.isEmpty() && called.isUp()
+                            ? identify.apply(called.identity().node())
+                            : miss)
                     .whenComplete((miss, failure) ->
                             series.ended(miss, failure != null && Failure.isRefusedConnection(failure)));
         };
@@ -74,11 +80,19 @@ class RemoteNode implements Peer {
                                     return window.number(batch, acknowledgement);
                                 },
                                 true,
-                                new Wire.Sizes<>(batch.records().sizeInBytes(), any -> 0))
+                                new Wire.Sizes<>(
+                                        batch.records().sizeInBytes(), any -> 0, () -> arriving(called, batch)))
                         .thenApply(answer -> {
                             caller.heartbeatInvariants.acknowledged(called);
                             return answer;
                         }));
+    }
+
+    /** The server reports only batches beyond 16 KiB. */
+    private static void arriving(Node called, Batch batch) {
+        if (batch.records().sizeInBytes() > PacedCluster.MEGABYTE / 64) {
+            called.process().replica().work().arriving();
+        }
     }
 
     private static Batch decode(byte[] bytes) {
@@ -125,11 +139,19 @@ class RemoteNode implements Peer {
     }
 
     @Override
-    public CompletionStage<Void> startElection(Epoch over) {
+    public CompletionStage<NodeReport> ping(Ping ping) {
+        Node called = called();
+        int bytes = ping.isPadded() ? Ping.PADDING_BYTES / 20 : 0; // to the scale of a PacedCluster
+        return call(
+                () -> called.process().leadership().receivePing(ping), false, new Wire.Sizes<>(bytes, any -> bytes));
+    }
+
+    @Override
+    public CompletionStage<Void> startElection(Handover handover) {
         Node called = called();
         return call(
                 () -> {
-                    called.process().leadership().startElection(Optional.of(over));
+                    called.process().leadership().startElection(Optional.of(handover));
                     return null;
                 },
                 true);
@@ -163,6 +185,6 @@ class RemoteNode implements Peer {
 
     @Override
     public void abort() {
-        wire().abort();
+        cluster.wire(caller, addressed).abort();
     }
 }

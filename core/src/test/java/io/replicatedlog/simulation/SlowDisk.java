@@ -1,4 +1,5 @@
 package io.replicatedlog.simulation;
+
 import io.replicatedlog.log.Log;
 
 /**
@@ -45,7 +46,9 @@ final class SlowDisk {
 
     /** Waits as {@link #fsync(int, Object)}, for the entries of a log that are not durable. */
     void fsync(Log log, Object replica) {
-        long bytes = bytesPerSecond == 0 ? 0 : log.read(log.durable(), Integer.MAX_VALUE, Integer.MAX_VALUE).sizeInBytes();
+        long bytes = bytesPerSecond == 0
+                ? 0
+                : log.read(log.durable(), Integer.MAX_VALUE, Integer.MAX_VALUE).sizeInBytes();
         await(fsyncMs + bytes * 1_000 / Math.max(1, bytesPerSecond), replica);
     }
 

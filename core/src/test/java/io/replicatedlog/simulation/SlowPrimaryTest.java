@@ -374,7 +374,7 @@ class SlowPrimaryTest {
     }
 
     private static List<SlowNode> slowNodes(Node primary) {
-        return primary.process().replication().slowNodes();
+        return primary.process().leadership().slowNodes();
     }
 
     /** Appends five times a second to whichever node is the primary. */

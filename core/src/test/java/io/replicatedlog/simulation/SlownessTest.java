@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.election.Leadership.Outcome;
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.protocol.Handover;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -86,7 +87,10 @@ class SlownessTest {
             primary.machine.execute(() -> primary.process().leadership().transferLeadership(successor.member));
             successor.machine.after(
                     100 + paced.random.nextInt(2_000),
-                    () -> successor.process().leadership().startElection(over)); // the request, sent again
+                    () -> successor
+                            .process()
+                            .leadership()
+                            .startElection(over.map(epoch -> new Handover(epoch, false)))); // the request, sent again
 
             paced.awaitPrimary(List.of(successor), 10_000);
             paced.runFor(5_000);

@@ -56,7 +56,8 @@ final class SteadyClients {
 
     /** Fails unless a node has each message that a majority has acknowledged. */
     void assertNothingLostAt(Node node) {
-        acknowledged.forEach((offset, message) -> assertThat(node.log().read(offset, 1, 1).entryAt(offset).message())
+        acknowledged.forEach((offset, message) -> assertThat(
+                        node.log().read(offset, 1, 1).entryAt(offset).message())
                 .as("the acknowledged entry %d at %s", offset, node)
                 .isEqualTo(message));
     }
@@ -68,15 +69,20 @@ final class SteadyClients {
 
     private void append(Node through, Size size) {
         long sentMs = paced.run.time.nowMs();
-        through.process().leadership().primary().map(paced.cluster::node).map(paced.cluster::at).ifPresent(primary -> {
-            if (primary.equals(through)) {
-                store(primary, size, sentMs);
-            } else {
-                // With the header of a record, an append is as large as its batch.
-                Wire.Sizes<Outcome> sizes = new Wire.Sizes<>(size.bytes + 40, any -> 0);
-                paced.cluster.wire(through, primary).call(() -> store(primary, size, sentMs), false, sizes);
-            }
-        });
+        through.process()
+                .leadership()
+                .primary()
+                .map(paced.cluster::node)
+                .map(paced.cluster::at)
+                .ifPresent(primary -> {
+                    if (primary.equals(through)) {
+                        store(primary, size, sentMs);
+                    } else {
+                        // With the header of a record, an append is as large as its batch.
+                        Wire.Sizes<Outcome> sizes = new Wire.Sizes<>(size.bytes + 40, any -> 0);
+                        paced.cluster.wire(through, primary).call(() -> store(primary, size, sentMs), false, sizes);
+                    }
+                });
     }
 
     private CompletionStage<Outcome> store(Node primary, Size size, long sentMs) {

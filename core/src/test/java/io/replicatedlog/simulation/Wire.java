@@ -53,6 +53,7 @@ final class Wire {
         Sizes(int request, ToIntFunction<T> answer) {
             this(request, answer, () -> {});
         }
+
         static <T> Sizes<T> small() {
             return new Sizes<>(0, any -> 0);
         }

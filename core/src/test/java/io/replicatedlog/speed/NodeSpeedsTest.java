@@ -2,12 +2,18 @@ package io.replicatedlog.speed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.heartbeat.RecentTimes;
 import io.replicatedlog.identity.Member;
-import io.replicatedlog.protocol.NodeTimes;
+import io.replicatedlog.protocol.NodeReport;
+import io.replicatedlog.protocol.Timing;
 import io.replicatedlog.speed.SlowNode.Cause;
 import io.replicatedlog.time.ManualTime;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +23,8 @@ class NodeSpeedsTest {
 
     private final ManualTime time = new ManualTime();
     private final Member primary = member(0);
-    private final NodeSpeeds speeds = new NodeSpeeds(primary, time);
+    private final RecentTimes own = new RecentTimes();
+    private final Map<Member, NodeReport> reports = new HashMap<>();
 
     @ParameterizedTest
     @CsvSource({"3, 0, false", "3, 1, false", "3, 2, true", "5, 2, false", "5, 3, true"})
@@ -27,9 +34,9 @@ class NodeSpeedsTest {
         measure(200, members.subList(1, 1 + reporting));
 
         SlowNode slow = new SlowNode(primary, Cause.DISK, 200, 2);
-        assertThat(speeds.slowNodes(members)).isEqualTo(isSlow ? List.of(slow) : List.of());
+        assertThat(speeds(members).slowNodes()).isEqualTo(isSlow ? List.of(slow) : List.of());
         assertThat(members.subList(1, nodes))
-                .filteredOn(member -> speeds.isQuickerThan(slow, member, members))
+                .filteredOn(member -> speeds(members).isQuickerThan(slow, member))
                 .isEqualTo(members.subList(1, 1 + reporting));
     }
 
@@ -38,28 +45,34 @@ class NodeSpeedsTest {
     void shouldCallANodeSlowAboveTwiceTheUsualTimeAndTheMargin(int fsyncMs, boolean isSlow) {
         measure(fsyncMs, members(3).subList(1, 3));
 
-        assertThat(speeds.slowNodes(members(3))).hasSize(isSlow ? 1 : 0);
+        assertThat(speeds(members(3)).slowNodes()).hasSize(isSlow ? 1 : 0);
     }
 
     @Test
-    void shouldForgetASlowDiskOnceTheLogIsIdleOrAnEpochStarts() {
-        for (Runnable end : List.<Runnable>of(() -> time.advance(8_000), speeds::reset)) {
-            measure(200, members(3).subList(1, 3));
-            assertThat(speeds.slowNodes(members(3))).hasSize(1);
+    void shouldForgetASlowDiskOnceTheLogIsIdle() {
+        measure(200, members(3).subList(1, 3));
+        assertThat(speeds(members(3)).slowNodes()).hasSize(1);
 
-            end.run();
+        time.advance(8_000);
 
-            assertThat(speeds.slowNodes(members(3))).isEmpty();
-        }
+        assertThat(speeds(members(3)).slowNodes()).isEmpty();
     }
 
     private void measure(int ownFsyncMs, List<Member> secondaries) {
         for (int second = 0; second < 10; second++) {
             time.advance(1_000);
-            speeds.noteOwn(Cause.DISK, ownFsyncMs);
-            secondaries.forEach(
-                    member -> speeds.noteCall(member, 4, CallLoad.SMALL, new NodeTimes(2, 2, 0, NodeTimes.UNKNOWN)));
+            own.add(time.nowMs(), ownFsyncMs);
         }
+        secondaries.forEach(member -> reports.put(member, report(member, new Timing(2, 2))));
+    }
+
+    private NodeSpeeds speeds(List<Member> members) {
+        reports.put(primary, report(primary, own.timing(time.nowMs())));
+        return new NodeSpeeds(primary, members, reports, Map.of());
+    }
+
+    private static NodeReport report(Member member, Timing disk) {
+        return new NodeReport(new UUID(0, 0), member.url(), Set.of(), disk.usualMs(), disk, Timing.NONE, 1);
     }
 
     private static List<Member> members(int count) {

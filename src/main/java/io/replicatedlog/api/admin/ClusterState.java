@@ -122,6 +122,9 @@ class ClusterState {
                 memberChanges(),
                 new QuorumDocument(Quorum.of(nodes, config.quorum()).required(), 1 + replication.followers()),
                 pending.size(),
+                Optional.of(leadership.stalledMs() / 1_000)
+                        .filter(seconds -> seconds > 0)
+                        .orElse(null),
                 storage(),
                 config.storage().erase().rules().protect(),
                 expire(),
@@ -136,7 +139,7 @@ class ClusterState {
 
     /** {@code null} if no member is slow. */
     private List<SlowNodeDocument> slowNodes() {
-        return Optional.of(replication.slowNodes().stream()
+        return Optional.of(leadership.slowNodes().stream()
                         .map(slow -> new SlowNodeDocument(
                                 slow.member().url(), slow.cause().label(), slow.ms(), slow.usualMs()))
                         .toList())

@@ -62,7 +62,7 @@ class Promotion {
     CompletionStage<Response> promote(PrimaryClient.Request request, byte[] body) {
         Member named = new Member(named(body));
 
-        boolean isUnreachable = leadership.reachability().isPrimaryUnreachable();
+        boolean isUnreachable = leadership.isPrimaryUnreachable();
         Optional<Member> primary = leadership.primary().filter(any -> !isUnreachable);
         Member self = new Member(config.url());
         boolean isPrimary = leadership.primary().equals(Optional.of(self));

@@ -17,6 +17,8 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.NotAcknowledgedException;
+import io.replicatedlog.protocol.Ping;
+import io.replicatedlog.protocol.PingJson;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
@@ -35,6 +37,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -71,7 +74,7 @@ public class ReplicateResource {
     @Consumes(Batch.MEDIA_TYPE)
     public CompletionStage<Response> batch(InputStream body) throws IOException {
         return testingBlock
-                .pass(() -> bodies.readRecords(body, ReplicateResource::batch)
+                .pass(() -> bodies.readRecords(new ArrivingBatch(body, replica.work()), ReplicateResource::batch)
                         .thenApply(batch -> acknowledge(replica.receive(batch))))
                 .exceptionally(ProblemMapper::answer);
     }
@@ -113,9 +116,8 @@ public class ReplicateResource {
     }
 
     /**
-     * A pre-vote request: whether this node would vote for the caller. The answer is this node's position:
-     * {@link WireJson}. Nodes also use it to find out whether this one can be called. So it fails with an expired
-     * certificate, as it would on a new connection.
+     * A {@link Ping}, or a pre-vote request: whether this node would vote for the caller. Pings find out whether this node can be
+     * called, so they fail with an expired certificate, as they would on a new connection.
      */
     @POST
     @Path("/question")
@@ -124,10 +126,20 @@ public class ReplicateResource {
         if (certificate.hasExpired()) {
             throw new BadRequestProblem(ProblemType.NOT_READY, "The TLS certificate of this node has expired");
         }
-        return bodies.readCall(body, bytes -> understood(bytes, WireJson::preVoteRequest))
-                .thenCompose(leadership::receivePreVote)
-                .thenApply(ReplicateResource::position)
+        return bodies.readCall(body, bytes -> bytes)
+                .thenCompose(bytes -> understood(bytes, PingJson::ping)
+                        .map(this::answerPing)
+                        .orElseGet(() -> leadership
+                                .receivePreVote(understood(bytes, WireJson::preVoteRequest))
+                                .thenApply(ReplicateResource::position)))
                 .exceptionally(ProblemMapper::answer);
+    }
+
+    private CompletionStage<Response> answerPing(Ping ping) {
+        String report = PingJson.write(leadership.receivePing(ping), ping).toString();
+        return CompletableFuture.completedStage(
+                Response.ok(new ShortBody(report.getBytes(UTF_8)), MediaType.APPLICATION_JSON_TYPE)
+                        .build());
     }
 
     /** A transfer of leadership: the primary of the epoch in the body asks this node to start an election. */
@@ -135,9 +147,9 @@ public class ReplicateResource {
     @Path("/stand")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> startElection(InputStream body) throws IOException {
-        return bodies.readCall(body, bytes -> understood(bytes, WireJson::currentEpoch))
-                .thenApply(currentEpoch -> {
-                    leadership.startElection(Optional.of(currentEpoch));
+        return bodies.readCall(body, bytes -> understood(bytes, WireJson::handover))
+                .thenApply(handover -> {
+                    leadership.startElection(Optional.of(handover));
                     return Response.ok("{}", MediaType.APPLICATION_JSON_TYPE).build();
                 })
                 .exceptionally(ProblemMapper::answer);

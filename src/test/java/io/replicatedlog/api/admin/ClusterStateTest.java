@@ -19,6 +19,7 @@ import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.Storage;
 import java.net.URI;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +35,17 @@ class ClusterStateTest {
 
         cluster.measureFsyncs(node, 2);
         assertThat(document().slowNodes()).as("left out of the JSON").isNull();
+    }
+
+    @Test
+    void shouldSayForHowLongEntriesHaveWaitedWithoutProgress() {
+        cluster.losesEntries = true;
+        cluster.append("order-1", "{}");
+
+        cluster.time.advance(4_000);
+        assertThat(document().stalledSeconds()).as("left out of the JSON").isNull();
+        cluster.time.advance(3_500);
+        assertThat(document().stalledSeconds()).isEqualTo(7);
     }
 
     private PrimaryDocument document() {

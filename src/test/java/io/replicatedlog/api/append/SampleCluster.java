@@ -8,20 +8,18 @@ import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.NodeTimes;
 import io.replicatedlog.protocol.Peer;
+import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.settings.NodeConfigReader;
-import io.replicatedlog.speed.CallLoad;
-import io.replicatedlog.speed.NodeSpeeds;
-import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
@@ -68,6 +66,9 @@ public final class SampleCluster implements Clock {
             return forward(servers.get(node), new ForwardedRequest(path, marked, body));
         }
     };
+
+    /** While set, calls with entries fail, and all others pass. */
+    public boolean losesEntries;
 
     public final SampleServer primary;
     final SampleServer secondary;
@@ -118,19 +119,11 @@ public final class SampleCluster implements Clock {
         cutOff.add(server.config.url());
     }
 
-    /** Lets the primary measure these fsyncs on one node, and fsyncs of 2 ms on the others, for twelve seconds. */
+    /** Lets one node measure these fsyncs, and the others fsyncs of 2 ms, for twelve seconds. */
     public void measureFsyncs(URI node, int fsyncMs) {
-        NodeSpeeds speeds = primary.node.replication().speeds();
-        for (int second = 0; second < 12; second++) {
-            for (URI url : servers.keySet()) {
-                int ms = url.equals(node) ? fsyncMs : 2;
-                if (url.equals(primary.config.url())) {
-                    speeds.noteOwn(SlowNode.Cause.DISK, ms);
-                } else {
-                    speeds.noteCall(new Member(url), ms, CallLoad.SMALL, new NodeTimes(ms, ms, 0, NodeTimes.UNKNOWN));
-                }
-            }
-            time.advance(1_000);
+        for (int step = 0; step < 120; step++) {
+            servers.forEach((url, server) -> server.node.replica().fsyncs().took(url.equals(node) ? fsyncMs : 2));
+            time.advance(100);
         }
     }
 
@@ -201,7 +194,7 @@ public final class SampleCluster implements Clock {
             }
 
             @Override
-            public Heartbeats.Probe heartbeat(Member to) {
+            public Heartbeats.Probe heartbeat(Member to, Function<UUID, Optional<Miss>> identify) {
                 return () -> call(from, to, node -> CompletableFuture.completedFuture(Optional.empty()));
             }
         };
@@ -215,9 +208,13 @@ public final class SampleCluster implements Clock {
                 : effect.apply(servers.get(to.url()).node));
     }
 
-    private static CompletionStage<?> receive(ReplicatedLogNode node, String method, Object argument) {
+    private CompletionStage<?> receive(ReplicatedLogNode node, String method, Object argument) {
         return switch (method) {
-            case "replicate" -> CompletableFuture.completedFuture(node.replica().receive((Batch) argument));
+            case "ping" -> CompletableFuture.completedFuture(node.leadership().receivePing((Ping) argument));
+            case "replicate" ->
+                losesEntries && !((Batch) argument).records().isEmpty()
+                        ? CompletableFuture.failedFuture(new IOException("lost"))
+                        : CompletableFuture.completedFuture(node.replica().receive((Batch) argument));
             case "requestVote" ->
                 CompletableFuture.completedFuture(node.replica().vote((VoteRequest) argument));
             case "requestPreVote" -> node.leadership().receivePreVote((PreVoteRequest) argument);

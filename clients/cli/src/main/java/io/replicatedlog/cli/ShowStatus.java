@@ -30,12 +30,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = "Show the state of the nodes, and any consumers with a problem. Fails if the log accepts"
-                + " no appends, or a node has diverged.")
+                + " no appends or commits nothing, or a node has diverged.")
 final class ShowStatus implements Callable<Integer> {
 
     /** What the times of a slow node measure, by its cause. */
     private static final Map<String, String> SYMPTOMS =
             Map.of("disk", "fsyncs take ", "network", "round trips take ", "process", "timers are late by ");
+
+    private static final String NO_APPENDS = "The log accepts no appends: ";
 
     private final Shell shell;
 
@@ -79,7 +81,7 @@ final class ShowStatus implements Callable<Integer> {
                             + ". Delete nothing there, and follow \"A diverged node\" in docs/operate/troubleshooting.md");
         }
         obstacle(calls, best).ifPresent(cause -> {
-            throw new CommandFailure("The log accepts no appends: " + cause);
+            throw new CommandFailure(cause);
         });
         return 0;
     }
@@ -100,20 +102,25 @@ final class ShowStatus implements Callable<Integer> {
 
     private static Optional<String> obstacle(AdminCalls calls, AdminCalls.Answer best) {
         if (acceptsAppends(best)) {
-            return Optional.empty();
+            return Optional.ofNullable(best.body().get("stalledSeconds"))
+                    .map(seconds -> "The log commits nothing: entries have waited for " + seconds
+                            + " s without progress. Check the"
+                            + " problems of the secondaries, and the network between the nodes, also its MTU");
         }
         if (best.isOfPrimary() && isFull(best.body())) {
-            return Optional.of("the disk of the primary is full");
+            return Optional.of(NO_APPENDS + "the disk of the primary is full");
         }
         if (best.isOfPrimary() || best.body().containsKey("readOnlyReason")) {
-            return Optional.of(text(best.body(), "readOnlyReason"));
+            return Optional.of(NO_APPENDS + text(best.body(), "readOnlyReason"));
         }
         AdminCalls.Answer primary =
                 calls.get(best.node(), AdminCalls.CLUSTER + "/primary").join();
         if (primary.isSuccess()) {
-            return primary.isOfPrimary() ? obstacle(calls, primary) : Optional.of("the primary is changing");
+            return primary.isOfPrimary()
+                    ? obstacle(calls, primary)
+                    : Optional.of(NO_APPENDS + "the primary is changing");
         }
-        return Optional.of(primary.cause());
+        return Optional.of(NO_APPENDS + primary.cause());
     }
 
     private static boolean acceptsAppends(AdminCalls.Answer answer) {

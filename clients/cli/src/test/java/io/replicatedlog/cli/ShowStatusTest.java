@@ -39,6 +39,26 @@ class ShowStatusTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldFailIfTheLogCommitsNothing(boolean asksPrimary, @TempDir Path folder) {
+        try (StubNode primary = new StubNode();
+                StubNode secondary = new StubNode();
+                Sandbox box = new Sandbox(folder)) {
+            String state = PRIMARY.formatted(primary.url(), secondary.url(), ",'stalledSeconds':7");
+            primary.on("/cluster", 200, state);
+            secondary
+                    .on("/cluster", 200, "{'role':'SECONDARY','url':'%s'}".formatted(secondary.url()))
+                    .on("/cluster/primary", 200, state);
+            box.url = asksPrimary ? primary.url() : secondary.url();
+
+            Sandbox.Result result = box.run("status", InputStream.nullInputStream());
+
+            assertThat(result.status()).isOne();
+            assertThat(result.err()).contains("The log commits nothing: entries have waited for 7 s");
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "primary,   primary,   disk,    fsyncs take 200 ms",
         "primary,   secondary, network, round trips take 200 ms",

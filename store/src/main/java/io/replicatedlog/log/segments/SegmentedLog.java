@@ -211,6 +211,11 @@ public final class SegmentedLog implements Log, AutoCloseable {
         }
     }
 
+    /** Returns whether the disk has room for further entries. Unlike {@link #isFull}, this asks the disk, and needs no failed append. */
+    public boolean hasRoom() {
+        return !isFull() && freeBytes() >= -limits.reserveBytes();
+    }
+
     /** The free space above the level at which appends resume; none if the disk does not answer the query. */
     private long freeBytes() {
         try {

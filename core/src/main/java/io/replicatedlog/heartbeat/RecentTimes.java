@@ -1,20 +1,20 @@
-package io.replicatedlog.speed;
+package io.replicatedlog.heartbeat;
 
-import java.util.OptionalLong;
+import io.replicatedlog.protocol.Timing;
 import java.util.stream.IntStream;
 
 /**
  * The durations of one activity in the last ten seconds. Each second counts once, with the mean of its measurements, so that a
  * burst does not outweigh the other seconds. Not thread-safe.
  */
-final class RecentTimes {
+public final class RecentTimes {
 
     private static final int SECONDS = 10;
 
     /** A state is lasting if it was measured in so many seconds. One stall covers fewer, until the disk counts as hung. */
     private static final int LEAST_SECONDS = 7;
 
-    /** The window waits so long for the next measurement, which may follow a timeout and a backoff. */
+    /** The window waits so long for the next measurement, which may follow a timeout. */
     private static final int GAP_SECONDS = 4;
 
     /** The second that each slot holds. The slot of a second is its remainder. */
@@ -25,13 +25,8 @@ final class RecentTimes {
     private long newest = Long.MIN_VALUE;
 
     /** Notes a duration that has just ended. It counts for each whole second that it has lasted, and for the present one. */
-    void add(long nowMs, long durationMs) {
-        add(nowMs, durationMs, durationMs);
-    }
-
-    /** Notes a duration that stands for a longer time, up to now. */
-    void add(long nowMs, long durationMs, long coveredMs) {
-        for (long back = Math.min(coveredMs / 1_000, SECONDS - 1); back >= 0; back--) {
+    public void add(long nowMs, long durationMs) {
+        for (long back = Math.min(durationMs / 1_000, SECONDS - 1); back >= 0; back--) {
             addTo(Math.floorDiv(nowMs, 1_000) - back, durationMs);
         }
     }
@@ -48,19 +43,11 @@ final class RecentTimes {
         counts[slot]++;
     }
 
-    /** The median; empty without a measurement. */
-    OptionalLong usualMs(long nowMs) {
+    public Timing timing(long nowMs) {
         long[] means = sortedMeans(nowMs);
-        return means.length == 0 ? OptionalLong.empty() : OptionalLong.of(means[means.length / 2]);
-    }
-
-    /**
-     * The lower quartile; empty unless the measurements cover most of the window. When all nodes slow down at once, this rises later
-     * than {@link #usualMs}, and afterwards it falls earlier. So no node seems slower than the others meanwhile.
-     */
-    OptionalLong lastingMs(long nowMs) {
-        long[] means = sortedMeans(nowMs);
-        return means.length < LEAST_SECONDS ? OptionalLong.empty() : OptionalLong.of(means[(means.length - 1) / 4]);
+        return new Timing(
+                means.length == 0 ? Timing.UNKNOWN : means[means.length / 2],
+                means.length < LEAST_SECONDS ? Timing.UNKNOWN : means[(means.length - 1) / 4]);
     }
 
     private long[] sortedMeans(long nowMs) {

@@ -7,18 +7,21 @@ import static io.replicatedlog.election.SampleMembers.node;
 import static io.replicatedlog.election.SampleNode.LAST_EPOCH;
 import static io.replicatedlog.election.SampleNode.TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.election.Leadership.Role;
 import io.replicatedlog.election.SampleNode.Configured;
+import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
+import io.replicatedlog.protocol.Timing;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who sends keepalives and for how long, and whose keepalives count. {@code SlownessTest} has their effect on a cluster. */
-class KeepalivesTest {
+/** Who claims an epoch and for how long, and whose claims count. {@code SlownessTest} has their effect on a cluster. */
+class ClaimsTest {
 
     private final SampleNode node =
             new SampleNode(Configured.PLAIN).holding("a").started();
@@ -33,12 +36,12 @@ class KeepalivesTest {
             node.second.acknowledges(1);
         }
 
-        assertThat(node.second.keepalives()).isZero();
+        assertThat(node.second.claims()).isZero();
     }
 
     @Test
     void shouldWaitForASlowVoteForTenTimeouts() {
-        node.second.acceptsKeepalives(node.position());
+        node.second.acceptsClaims();
         node.startsElection();
 
         node.passes(10 * TIMEOUT_MS);
@@ -50,7 +53,7 @@ class KeepalivesTest {
 
     @Test
     void shouldNotWaitForAMemberThatCannotStoreItsVote() {
-        node.second.acceptsKeepalives(node.position());
+        node.second.acceptsClaims();
         node.startsElection();
         node.second.failsVoteRequest(new IOException("status 503"));
 
@@ -60,8 +63,8 @@ class KeepalivesTest {
     }
 
     @Test
-    void shouldStartNoPreVoteUntilTheKeepalivesOfACandidateEnd() {
-        receivesKeepalives(3, LOG, LAST_EPOCH + 1);
+    void shouldStartNoPreVoteUntilTheClaimsOfACandidateEnd() {
+        receivesClaims(3, LOG, LAST_EPOCH + 1);
         assertThat(node.preVotes()).isZero();
         assertThat(node.leadership.primary()).isEmpty();
 
@@ -72,7 +75,7 @@ class KeepalivesTest {
 
     @Test
     void shouldGrantAPreVoteOnlyToTheSenderMeanwhile() {
-        receivesKeepalives(3, LOG, LAST_EPOCH + 1);
+        receivesClaims(3, LOG, LAST_EPOCH + 1);
 
         assertThat(receives(request(2, LOG))).isCompletedExceptionally();
         assertThat(receives(request(3, LOG))).isCompleted();
@@ -80,29 +83,36 @@ class KeepalivesTest {
 
     @Test
     void shouldIgnoreThoseOfAnEarlierEpoch() {
-        receivesKeepalives(3, LOG, LAST_EPOCH - 1);
+        receivesClaims(3, LOG, LAST_EPOCH - 1);
 
         assertThat(node.preVotes()).isPositive();
     }
 
     @Test
     void shouldIgnoreThoseOfAnotherLog() {
-        receivesKeepalives(3, OTHER_LOG, LAST_EPOCH + 1);
+        receivesClaims(3, OTHER_LOG, LAST_EPOCH + 1);
 
         assertThat(node.preVotes()).isPositive();
     }
 
     @Test
     void shouldIgnoreThoseOfANodeThatIsNoMember() {
-        receivesKeepalives(4, LOG, LAST_EPOCH + 1);
+        receivesClaims(4, LOG, LAST_EPOCH + 1);
 
         assertThat(node.preVotes()).isPositive();
     }
 
-    private void receivesKeepalives(int sender, UUID log, long epoch) {
+    private void receivesClaims(int sender, UUID log, long epoch) {
         for (int sent = 0; sent < 20; sent++) {
             node.passes(TIMEOUT_MS / 4);
-            receives(request(sender, log).asKeepalive(epoch));
+            Ping ping = new Ping(
+                    SampleMembers.report(sender),
+                    Optional.of(log),
+                    node.stored().members(),
+                    epoch,
+                    Timing.UNKNOWN,
+                    false);
+            catchThrowable(() -> node.leadership.receivePing(ping));
         }
     }
 

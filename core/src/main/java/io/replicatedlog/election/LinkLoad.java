@@ -1,0 +1,86 @@
+package io.replicatedlog.election;
+
+import io.replicatedlog.heartbeat.RecentTimes;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.protocol.NodeReport;
+import io.replicatedlog.protocol.Timing;
+import io.replicatedlog.speed.NodeSpeeds;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The primary's round trips under a load of large batches. Pings queue behind those on any link, and then say nothing. But if the batches
+ * are slow while the backlog keeps growing, this link cannot carry the load, and another one may. Their time then counts instead.
+ *
+ * <p>Not thread-safe: guarded by the monitor of {@link Tenure}.
+ */
+final class LinkLoad {
+
+    /** A client that outruns quicker batches has not met a thin link. */
+    private static final long SLOW_BATCH_MS = 500;
+
+    private static final long LONG_WAIT_MS = 6_000;
+    private static final int MAX_TICKS = 1_000;
+
+    private final Leadership.Parts parts;
+    private final Peers peers;
+    private final RecentTimes bulk = new RecentTimes();
+    private final RecentTimes overrun = new RecentTimes();
+
+    /** The last tick whose entries a majority has acknowledged, and the later ones at which the log had grown. */
+    private Tick held;
+
+    private final Deque<Tick> waiting = new ArrayDeque<>();
+
+    private record Tick(long atMs, long end, long bytes, long backlogBytes) {}
+
+    LinkLoad(Leadership.Parts parts, Peers peers) {
+        this.parts = parts;
+        this.peers = peers;
+        this.held = new Tick(0, parts.log().end(), parts.log().sizeInBytes(), 0);
+    }
+
+    /** @param isMoving whether the acknowledged offset has moved lately. Behind one large message, a backlog grows on any link */
+    void sample(long nowMs, long acknowledged, boolean isMoving) {
+        long batchMs = NodeSpeeds.quickest(
+                peers.majority() - 1,
+                peers.others().stream().filter(peers::responds).mapToLong(this::onLinkMs));
+        bulk.add(
+                nowMs,
+                peers.others().stream().anyMatch(other -> parts.replication().bulkMs(other) > 0) ? 100 : 0);
+        overrun.add(
+                nowMs,
+                isGrowing(nowMs, acknowledged) && isMoving && batchMs >= SLOW_BATCH_MS ? Math.min(batchMs, 999) : 0);
+    }
+
+    private long onLinkMs(Member secondary) {
+        return Math.max(
+                0,
+                parts.replication().bulkMs(secondary)
+                        - 2 * peers.report(secondary).map(NodeReport::fsyncMs).orElse(0L));
+    }
+
+    /** Returns whether the backlog is a tenth larger than when its oldest entry was appended, or after a long wait no smaller. */
+    private boolean isGrowing(long nowMs, long acknowledged) {
+        while (!waiting.isEmpty() && waiting.getFirst().end() <= acknowledged) {
+            held = waiting.removeFirst();
+        }
+        long end = parts.log().end();
+        long bytes = parts.log().sizeInBytes();
+        Tick oldest = waiting.isEmpty() ? new Tick(nowMs, end, bytes, Long.MAX_VALUE) : waiting.getFirst();
+        long partBytes = (oldest.bytes() - held.bytes())
+                * Math.max(0, acknowledged - held.end())
+                / Math.max(1, oldest.end() - held.end());
+        long backlog = bytes - held.bytes() - partBytes;
+        if (end > (waiting.isEmpty() ? held : waiting.getLast()).end() && waiting.size() < MAX_TICKS) {
+            waiting.addLast(new Tick(nowMs, end, bytes, backlog));
+        }
+        return (nowMs - oldest.atMs() < LONG_WAIT_MS ? 0.9 : 1.1) * backlog > oldest.backlogBytes();
+    }
+
+    Timing trips(Member secondary, long nowMs) {
+        return bulk.timing(nowMs).usualMs() > 0
+                ? overrun.timing(nowMs)
+                : peers.of(secondary).trips();
+    }
+}

@@ -1,0 +1,140 @@
+package io.replicatedlog.election;
+
+import io.replicatedlog.heartbeat.PeerRecord;
+import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
+import io.replicatedlog.protocol.NodeReport;
+import io.replicatedlog.protocol.NodeReport.Flag;
+import io.replicatedlog.protocol.Ping;
+import io.replicatedlog.speed.NodeSpeeds;
+import io.replicatedlog.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** One {@link PeerRecord} for each other node, and what follows from them for elections. Thread-safe, and has no lock. */
+final class Peers {
+
+    /**
+     * Two secondaries check each other only once in so many periods while their primary is well. That still keeps their connections
+     * open for an election.
+     */
+    static final int PERIODS_AT_EASE = 4;
+
+    /** Failed checks in a row until a node counts as unreachable. A busy one responds to one of them. */
+    static final int FAILURES = 3;
+
+    /** The highest {@link #doubt}. */
+    static final int UNFIT = 2;
+
+    private final Member self;
+    private final Supplier<Optional<Members>> members;
+    private final Leadership.Parts parts;
+    private final Clock clock;
+    private final long periodMs;
+    private final Map<Member, PeerRecord> records = new ConcurrentHashMap<>();
+
+    Peers(Leadership.Settings settings, Supplier<Optional<Members>> members, Leadership.Parts parts, Clock clock) {
+        this.self = settings.self();
+        this.members = members;
+        this.parts = parts;
+        this.clock = clock;
+        this.periodMs = settings.pingMs();
+    }
+
+    PeerRecord of(Member member) {
+        return records.computeIfAbsent(member, any -> new PeerRecord(clock));
+    }
+
+    /** The members without this node. */
+    List<Member> others() {
+        return members.get().map(known -> known.without(self)).orElse(List.of());
+    }
+
+    /** The number of nodes that are a majority, this one included. */
+    int majority() {
+        return Quorum.majority(others().size() + 1);
+    }
+
+    void pinged(Ping ping) {
+        Member sender = new Member(ping.sender().url());
+        of(sender).pinged(ping);
+        noteId(sender, ping.sender());
+    }
+
+    /** @param response empty for a rejection */
+    void responded(Member member, Optional<NodeReport> response) {
+        of(member).responded(response);
+        response.ifPresent(report -> noteId(member, report));
+    }
+
+    private void noteId(Member member, NodeReport report) {
+        parts.ids()
+                .named(
+                        member,
+                        report.node(),
+                        () -> parts.primaryLog().currentEpoch().isPresent());
+    }
+
+    /** Returns whether a node has been heard as lately as one with which this node exchanges pings in each period. */
+    boolean responds(Member member) {
+        return of(member).wasHeard(PERIODS_AT_EASE * periodMs);
+    }
+
+    /** The report of a node that {@link #responds}. */
+    Optional<NodeReport> report(Member member) {
+        return of(member).report(PERIODS_AT_EASE * periodMs);
+    }
+
+    boolean reports(Member member, Predicate<NodeReport> state) {
+        return report(member).filter(state).isPresent();
+    }
+
+    /** The round trip to a majority of nodes in a state, as in {@link NodeReport#majorityMs}. */
+    long majorityMs(Predicate<NodeReport> state) {
+        long withinMs = 2 * PERIODS_AT_EASE * periodMs;
+        Predicate<NodeReport> helps = state.and(report -> report.isFit() && !report.has(Flag.PRIMARY));
+        return NodeSpeeds.quickest(
+                majority() - 1,
+                others().stream()
+                        .map(this::of)
+                        .filter(peer -> peer.isConnected(withinMs)
+                                && peer.report(withinMs).filter(helps).isPresent())
+                        .mapToLong(peer -> peer.trips().usualMs()));
+    }
+
+    /** Returns whether a majority of the others could elect one of themselves on far quicker disks. */
+    boolean outpace(long fsyncMs) {
+        return others().stream()
+                        .filter(other ->
+                                reports(other, its -> its.isFit() && NodeSpeeds.isFarSlower(fsyncMs, its.fsyncMs())))
+                        .count()
+                >= majority();
+    }
+
+    /**
+     * The members whose votes a candidate should do without if it can. It must copy the furthest log among its voters, so the vote of a
+     * former primary could make it fetch the very entry that this primary could not send.
+     */
+    List<Member> doubtful() {
+        Stream<Member> reliable = others().stream().filter(other -> !reports(other, its -> its.has(Flag.PRIMARY)));
+        long tolerated = NodeSpeeds.quickest(majority() - 1, reliable.mapToLong(this::doubt));
+        return others().stream()
+                .filter(other -> tolerated >= 0 && doubt(other) > tolerated)
+                .toList();
+    }
+
+    /** From 0 for a member that is well. */
+    long doubt(Member member) {
+        PeerRecord peer = of(member);
+        return peer.report(Long.MAX_VALUE / 4)
+                .filter(report -> report.isFit() && peer.failures() == 0)
+                .map(report -> report.has(Flag.YIELDING) ? 1 : 0)
+                .orElse(UNFIT);
+    }
+}

@@ -1,0 +1,113 @@
+package io.replicatedlog.election;
+
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.protocol.NodeReport;
+import io.replicatedlog.protocol.NodeReport.Flag;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A primary leads only while it makes progress. If entries wait, or no majority follows it, and the offset that a majority has
+ * acknowledged stands still, it steps down, whatever the cause. Two things delay that:
+ *
+ * <ul>
+ *   <li>The secondaries report that the entries are on their way, over a thin link or onto a slow disk. Even that wait has a limit.
+ *   <li>No other member could do better. The primary then stays, and says that it commits nothing.
+ * </ul>
+ *
+ * <p>One object for each epoch. Not thread-safe: guarded by the monitor of {@link Tenure}.
+ */
+final class Standstill {
+
+    /** With the timeout of one lost call, this is the time without progress after which the primary steps down. */
+    private static final int TIMEOUTS = 3;
+
+    /** The limit for entries that are on their way. It covers the attempts to send one message that needs 45 seconds. */
+    private static final int LIMITS_ON_THE_WAY = 20;
+
+    private final Leadership.Parts parts;
+    private final Peers peers;
+    private final long timeoutMs;
+    private final long limitMs;
+
+    /** The highest offset that a majority has acknowledged in this epoch. */
+    private long acknowledged;
+
+    /** The last times at which that offset moved, or nothing waited for it. */
+    private long committingMs;
+
+    /** The last time without a reason to step down, and the last at which entries were on their way. */
+    private long excusedMs;
+
+    private long onTheWayMs;
+
+    Standstill(Leadership.Settings settings, Leadership.Parts parts, Peers peers, long nowMs) {
+        this.parts = parts;
+        this.peers = peers;
+        this.timeoutMs = settings.timeoutMs();
+        this.limitMs = TIMEOUTS * timeoutMs + settings.callTimeoutMs();
+        this.committingMs = nowMs;
+        this.excusedMs = nowMs;
+    }
+
+    /**
+     * Called at each tick.
+     *
+     * @param wasPaused whether this process has been paused, and so knows nothing about the time before
+     * @return whether the primary must step down
+     */
+    boolean isTooLong(long nowMs, boolean wasPaused) {
+        List<Member> others = peers.others();
+        int needed = peers.majority() - 1;
+        long end = parts.log().end();
+        long reached = others.stream()
+                .map(parts.primaryLog()::held)
+                .sorted(Comparator.reverseOrder())
+                .limit(needed)
+                .reduce(parts.log().durable(), Math::min);
+        boolean hasMoved = reached > acknowledged || wasPaused;
+        acknowledged = Math.max(acknowledged, reached);
+        boolean entriesWait = parts.primaryLog().committed() < end;
+        committingMs = hasMoved || !entriesWait ? nowMs : committingMs;
+
+        long done = Math.min(reached + 1, end);
+        List<Member> finished = others.stream()
+                .filter(other -> follows(other) && parts.primaryLog().held(other) >= done)
+                .toList();
+        boolean isIdle = !entriesWait && parts.primaryLog().isEstablished() && finished.size() >= needed;
+        if (hasMoved || isIdle || others.stream().noneMatch(this::mayDoBetter)) {
+            excusedMs = nowMs;
+        }
+        if (others.stream()
+                        .filter(other -> finished.contains(other) || peers.reports(other, Standstill::isStoring))
+                        .count()
+                >= needed) {
+            onTheWayMs = nowMs;
+        }
+        return nowMs - Math.max(excusedMs, onTheWayMs) >= limitMs || nowMs - excusedMs >= LIMITS_ON_THE_WAY * limitMs;
+    }
+
+    private boolean follows(Member member) {
+        return parts.primaryLog().isFollowedBy(member) && !parts.replication().isOverdue(member, timeoutMs);
+    }
+
+    private static boolean isStoring(NodeReport report) {
+        return report.has(Flag.STORING) && report.isFit();
+    }
+
+    /** A member that is alive, but whose report does not arrive, gets the benefit of the doubt. */
+    private boolean mayDoBetter(Member member) {
+        return peers.responds(member)
+                ? peers.reports(member, report -> report.canLead() || report.has(Flag.PRIMARY))
+                : parts.replication().isHealthy(member);
+    }
+
+    /** The time for which entries have waited without any progress, if that is long enough to be a fault; otherwise 0. */
+    long stalledMs(long nowMs) {
+        return nowMs - committingMs >= limitMs ? nowMs - committingMs : 0;
+    }
+
+    long acknowledged() {
+        return acknowledged;
+    }
+}
