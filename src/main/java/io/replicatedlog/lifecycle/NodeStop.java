@@ -93,7 +93,8 @@ public class NodeStop {
         long startMs = Clock.SYSTEM.nowMs();
         requests.refuseRequests();
         node.releaseReaders();
-        boolean hasSuccessor = node.leadership().hasSuccessor() && config.failover() == NodeConfig.Failover.AUTOMATIC;
+        boolean hasSuccessor =
+                node.leadership().successor().isPresent() && config.failover() == NodeConfig.Failover.AUTOMATIC;
         CompletableFuture<Boolean> transfer = transferLeadership();
 
         try {

@@ -76,9 +76,6 @@ final class Election {
         /** A member has refused its vote. */
         void refused(ReplicationRefusedException refusal);
 
-        /** A fetch of a member's log has timed out. */
-        default void timedOut(Member source) {}
-
         /** The election is won or lost. */
         void ended(Election election, Result result);
     }
@@ -253,13 +250,7 @@ final class Election {
                         epoch,
                         log,
                         replica,
-                        (from, previousEpoch, bytes) -> Failure.staged(
-                                        () -> peers.apply(source).records(from, previousEpoch, bytes))
-                                .whenComplete((page, failure) -> {
-                                    if (failure != null && Failure.isTimeout(Failure.unwrap(failure))) {
-                                        listener.timedOut(source);
-                                    }
-                                }),
+                        peers.apply(source)::records,
                         decision.position(),
                         fetchSizes.apply(source),
                         environment.executor(),

@@ -181,7 +181,7 @@ final class ElectionRules {
         this.settings = settings;
         this.timeoutMs = settings.timeoutMs();
         this.facts = facts;
-        this.timer = new ElectionTimer(settings, facts, clock);
+        this.timer = new ElectionTimer(settings, facts, () -> lacksMajority, clock);
         this.clock = clock;
         this.random = random;
         this.processStartMs = clock.nowMs();
@@ -336,6 +336,11 @@ final class ElectionRules {
     /** Returns whether a heartbeat arrived within the election time-out. */
     synchronized boolean receivesHeartbeats() {
         return heartbeatMs.isPresent() && clock.nowMs() - heartbeatMs.getAsLong() < timeoutMs;
+    }
+
+    /** The primary, while its heartbeats arrive. */
+    Optional<Member> sender() {
+        return receivesHeartbeats() ? facts.lastPrimary().get().map(Member::new) : Optional.empty();
     }
 
     /**
@@ -651,10 +656,14 @@ final class ElectionRules {
      * disks. The wait for its own vote ends when its disk counts as hung.
      *
      * <p>A candidate that cannot win holds off no rival. Example: an operator keeps promoting B in a new cluster, whose log only A can create.
+     * Nor does one that must copy the log of a node to which its large packets fail.
      */
     private boolean holdsOffRivals() {
         if (state instanceof Candidate candidate) {
+            Optional<Member> source = candidate.election().source();
             return !candidate.election().isFutile()
+                    && source.filter(its -> facts.peers().of(its).failures() > 0)
+                            .isEmpty()
                     && clock.nowMs() < candidate.claimsUntilMs()
                     && (candidate.isRequested() || !isOutpaced());
         }

@@ -5,6 +5,7 @@ import io.replicatedlog.time.Clock;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The time until this node asks for pre-votes. Not thread-safe: guarded by the monitor of {@link ElectionRules}. */
 final class ElectionTimer {
@@ -20,6 +21,7 @@ final class ElectionTimer {
 
     private final Leadership.Settings settings;
     private final ElectionRules.Facts facts;
+    private final BooleanSupplier lacksMajority;
     private final Clock clock;
     private final long timeoutMs;
 
@@ -27,7 +29,9 @@ final class ElectionTimer {
     private long lengthMs;
     private long yieldsUntilMs = Long.MIN_VALUE;
 
-    ElectionTimer(Leadership.Settings settings, ElectionRules.Facts facts, Clock clock) {
+    /** @param lacksMajority whether the last pre-vote reached no majority either, so that no other node could go first */
+    ElectionTimer(Leadership.Settings settings, ElectionRules.Facts facts, BooleanSupplier lacksMajority, Clock clock) {
+        this.lacksMajority = lacksMajority;
         this.settings = settings;
         this.facts = facts;
         this.clock = clock;
@@ -78,6 +82,8 @@ final class ElectionTimer {
 
     /** Returns whether this node lets the others go first, because it would commit nothing as the primary. */
     boolean goesLast() {
-        return yields() || !facts.hasRoom().getAsBoolean();
+        return yields()
+                || !facts.hasRoom().getAsBoolean()
+                || !lacksMajority.getAsBoolean() && facts.peers().isCutOff();
     }
 }

@@ -23,7 +23,6 @@ import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.CallSize;
-import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.Handover;
 import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NodeReport.Flag;
@@ -35,7 +34,6 @@ import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.secondary.Replica;
-import io.replicatedlog.speed.NodeSpeeds;
 import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.StorageChange;
@@ -86,6 +84,7 @@ public final class Leadership implements Replica.Listener {
     private final RecoveryReport report;
     private final Peers peers;
     private final Pings pings;
+    private final PingSchedule schedule;
     private final OwnReport ownReport;
     private final SlowPrimary slowPrimary;
     private final LeadershipHistory history = new LeadershipHistory();
@@ -222,6 +221,7 @@ public final class Leadership implements Replica.Listener {
                 environment.clock(),
                 environment.random());
         pings = new Pings(peers, membership, parts, environment, this::ownReport, this::learnFrom);
+        schedule = new PingSchedule(settings, parts, environment, rules, peers, pings, this::tickAfter);
         slowPrimary = new SlowPrimary(settings.replacesSlowPrimary(), environment.clock());
         report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode(), parts.permission());
         lostPrimaryWarnings = new RetryPause(environment.clock(), WARNING_GRACE_MS, MAX_WARNING_PAUSE_MS);
@@ -281,7 +281,7 @@ public final class Leadership implements Replica.Listener {
             return;
         }
         Tenure present = tenureOf(epoch);
-        pingSecondaries(present);
+        schedule.asPrimary(present);
         parts.replication().wake(); // sends the heartbeats that are due
         report.establishing();
         present.tick(wasPaused, !parts.readOnlyMode().isFor(Cause.TRANSFER)).ifPresent(this::leave);
@@ -310,7 +310,7 @@ public final class Leadership implements Replica.Listener {
     }
 
     private void tickAsSecondary(Optional<String> unhealthy) {
-        pingAsSecondary();
+        schedule.asSecondary();
         noticeLostPrimary();
         recordPrimary();
         membership.recordChanges();
@@ -378,7 +378,7 @@ public final class Leadership implements Replica.Listener {
 
     /** The primary has refused or closed a connection. Any thread may call this at any time. */
     public void suspectPrimary() {
-        checkPrimary(0, false);
+        schedule.checkPrimary(0, false);
     }
 
     private void noticeLostPrimary() {
@@ -402,7 +402,7 @@ public final class Leadership implements Replica.Listener {
      *     for the candidate
      */
     public CompletionStage<LogPosition> receivePreVote(PreVoteRequest request) {
-        CompletableFuture<?> probed = checkPrimary(0, true).copy();
+        CompletableFuture<?> probed = schedule.checkPrimary(0, true).copy();
         if (!probed.isDone() && rules.receivesHeartbeats()) {
             environment.scheduler().after(settings.tickMs(), () -> probed.complete(null));
         } else {
@@ -452,90 +452,6 @@ public final class Leadership implements Replica.Listener {
 
     // --- pings
 
-    /** A secondary checks its primary in each period. It checks the others as often only while it may soon need them. */
-    private void pingAsSecondary() {
-        checkPrimary(rules.missesHeartbeat() ? 0 : settings.pingMs(), false);
-        Optional<Member> primary = sender();
-        boolean isAtEase = primary.map(peers::of)
-                .filter(its -> its.failures() == 0 && its.tripMs() <= NodeSpeeds.MARGIN_MS)
-                .isPresent();
-        if (settings.isFixed() || rules.voters().isEmpty()) {
-            return;
-        }
-        for (Member other : peers.others()) {
-            int periods = isAtEase && peers.doubt(other) < Peers.UNFIT ? Peers.PERIODS_AT_EASE : 1;
-            if (!primary.equals(Optional.of(other))) {
-                pings.check(other, periods * settings.pingMs(), (its, failure) -> {
-                    if (its != null && !its.has(Flag.WITHOUT_PRIMARY)) {
-                        rules.primaryReported();
-                    }
-                });
-            }
-        }
-    }
-
-    /**
-     * @param isAsked whether another node has asked for a pre-vote
-     * @return completes when the last check of the primary has had its effect
-     */
-    private CompletableFuture<?> checkPrimary(long periodMs, boolean isAsked) {
-        long sentMs = environment.clock().nowMs();
-        return sender().filter(primary ->
-                        !primary.equals(settings.self()) && rules.voters().isPresent())
-                .<CompletableFuture<?>>map(primary -> pings.check(primary, periodMs, (its, failure) -> {
-                    int failures = peers.of(primary).failures();
-                    if (failure != null && Failure.isRefusedConnection(failure)) {
-                        rules.primaryRefused(sentMs, failures, isAsked).ifPresent(this::tickAfter);
-                    }
-                    if (failure != null && failures == Peers.FAILURES + 1 && isPrimaryUnreachable()) {
-                        LOG.warning("Cannot call the primary " + primary + ", although its heartbeats arrive ("
-                                + Failure.describe(failure) + "). Check its port, its certificate and the network");
-                    }
-                }))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
-    }
-
-    /**
-     * The primary claims its epoch where an acknowledgement is overdue, but only while it gets responses: otherwise it commits nothing,
-     * and must not prevent an election. It also asks for the report of a secondary that sends none.
-     */
-    private void pingSecondaries(Tenure present) {
-        long periodMs = 2 * settings.tickMs();
-        if (present.ageMs() < periodMs) {
-            return; // beside the first batch, a ping needs a second connection, whose TLS handshake would prolong a
-            // quick failover
-        }
-        for (Member other :
-                membership.members().map(all -> all.receivers(settings.self())).orElse(List.of())) {
-            boolean responds =
-                    parts.replication().isHealthy(other) || pings.hasAcceptedClaim(other, 2 * settings.timeoutMs());
-            if (responds && parts.replication().isOverdue(other, settings.tickMs())) {
-                pings.claim(other, present.epoch().number(), periodMs, () -> {});
-            } else if (!peers.of(other).wasHeard(2 * settings.pingMs())) {
-                pings.claim(other, Ping.NO_EPOCH, settings.pingMs(), () -> {});
-            }
-        }
-    }
-
-    /**
-     * A candidate claims its epoch on a timer of its own, because the thread of a tick may be the one that waits for the disk. The first
-     * claim arrives before the next node's turn. With quick disks, the vote is stored by then, and none is sent.
-     */
-    private void claimAsCandidate(long epoch, long delayMs) {
-        long periodMs = 2 * settings.tickMs();
-        environment.scheduler().after(delayMs, () -> {
-            if (!rules.standsIn(epoch)) {
-                return;
-            }
-            if (parts.livenessFailure().get().isPresent()) {
-                rules.giveUp(); // as the next tick would
-            } else if (rules.claims(epoch) && (delayMs == periodMs || rules.isStoringOwnVote())) {
-                peers.others().forEach(voter -> pings.claim(voter, epoch, 0, () -> rules.claimAccepted(voter, epoch)));
-            }
-            claimAsCandidate(epoch, periodMs);
-        });
-    }
-
     /**
      * Answers a ping. Takes no lock that is held during an fsync, and does not use the disk.
      *
@@ -563,9 +479,7 @@ public final class Leadership implements Replica.Listener {
 
     /** Returns whether this node's calls to the primary that it follows keep failing. */
     public boolean isPrimaryUnreachable() {
-        return !settings.isFixed()
-                && sender().filter(primary -> peers.of(primary).failures() >= Peers.FAILURES)
-                        .isPresent();
+        return schedule.isPrimaryUnreachable();
     }
 
     /** Returns whether a member, which may be this node, has no room on its disk. */
@@ -636,7 +550,7 @@ public final class Leadership implements Replica.Listener {
         long next =
                 rules.nextEpoch(storedEpoch, parts.log().epochBefore(parts.log().end()));
         stepDownBelow(next, "This node starts an election in epoch " + next);
-        claimAsCandidate(next, settings.tickMs() / 4);
+        schedule.asCandidate(next, settings.tickMs() / 4);
         return OptionalLong.of(next);
     }
 
@@ -676,11 +590,6 @@ public final class Leadership implements Replica.Listener {
                     }
 
                     @Override
-                    public void timedOut(Member source) {
-                        peers.of(source).failed();
-                    }
-
-                    @Override
                     public void ended(Election election, Election.Result result) {
                         electionEnded(election, result);
                     }
@@ -696,10 +605,6 @@ public final class Leadership implements Replica.Listener {
         if (rules.isHopeless(step) && election.giveUp()) {
             electionLost(election, election.waitsFor());
         }
-        election.source()
-                .filter(source ->
-                        peers.of(source).failures() > 0 && peers.doubtful().contains(source) && election.giveUp())
-                .ifPresent(source -> electionLost(election, "the log of " + source + " does not arrive"));
     }
 
     private void electionEnded(Election election, Election.Result result) {
@@ -879,12 +784,8 @@ public final class Leadership implements Replica.Listener {
                 .orElseGet(() -> CompletableFuture.completedFuture(true));
     }
 
-    /** Returns whether {@link #transferLeadershipOnStop} has a follower to transfer to. */
-    public boolean hasSuccessor() {
-        return successor().isPresent();
-    }
-
-    private Optional<Member> successor() {
+    /** The best follower to take over from this node; empty unless it is an established primary. */
+    public Optional<Member> successor() {
         return tenure().filter(any -> parts.primaryLog().isEstablished())
                 .flatMap(present -> present.successor(any -> true));
     }
@@ -900,11 +801,7 @@ public final class Leadership implements Replica.Listener {
 
     /** The current primary: this node, or the sender of recent heartbeats; empty if there is none. */
     public Optional<Member> primary() {
-        return parts.primaryLog().currentEpoch().isPresent() ? Optional.of(settings.self()) : sender();
-    }
-
-    private Optional<Member> sender() {
-        return rules.receivesHeartbeats() ? parts.identity().load().primary().map(Member::new) : Optional.empty();
+        return parts.primaryLog().currentEpoch().isPresent() ? Optional.of(settings.self()) : rules.sender();
     }
 
     /** Returns whether this node receives heartbeats from a primary, or is a primary with a quorum. */
@@ -961,7 +858,7 @@ public final class Leadership implements Replica.Listener {
 
     private LeadershipHistory.Change primaryNow() {
         Identity own = parts.identity().load();
-        Optional<Member> primary = parts.primaryLog().isEstablished() ? Optional.of(settings.self()) : sender();
+        Optional<Member> primary = parts.primaryLog().isEstablished() ? Optional.of(settings.self()) : rules.sender();
         long epoch =
                 primary.flatMap(any -> own.currentEpoch()).map(Epoch::number).orElse(own.epoch());
         return new LeadershipHistory.Change(environment.clock().wallClockMs(), epoch, primary);

@@ -78,6 +78,10 @@ final class LinkLoad {
         return (nowMs - oldest.atMs() < LONG_WAIT_MS ? 0.9 : 1.1) * backlog > oldest.backlogBytes();
     }
 
+    boolean isOverloaded(long nowMs) {
+        return overrun.timing(nowMs).lastingMs() > 0;
+    }
+
     Timing trips(Member secondary, long nowMs) {
         return bulk.timing(nowMs).usualMs() > 0
                 ? overrun.timing(nowMs)

@@ -78,6 +78,7 @@ final class OwnReport {
                 case WITHOUT_PRIMARY -> !hasPrimary;
                 case OFFERS_TO_LEAD ->
                     !hasPrimary && peers.majorityMs(its -> its.has(Flag.WITHOUT_PRIMARY)) != Timing.UNKNOWN;
+                case REACHES_MAJORITY -> peers.reachMajority();
             };
             if (isSet) {
                 flags.add(flag);

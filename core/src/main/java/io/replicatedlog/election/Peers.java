@@ -56,6 +56,11 @@ final class Peers {
         return members.get().map(known -> known.without(self)).orElse(List.of());
     }
 
+    /** The other members and the learners. */
+    List<Member> receivers() {
+        return members.get().map(known -> known.receivers(self)).orElse(List.of());
+    }
+
     /** The number of nodes that are a majority, this one included. */
     int majority() {
         return Quorum.majority(others().size() + 1);
@@ -97,15 +102,31 @@ final class Peers {
 
     /** The round trip to a majority of nodes in a state, as in {@link NodeReport#majorityMs}. */
     long majorityMs(Predicate<NodeReport> state) {
-        long withinMs = 2 * PERIODS_AT_EASE * periodMs;
-        Predicate<NodeReport> helps = state.and(report -> report.isFit() && !report.has(Flag.PRIMARY));
+        Stream<PeerRecord> helpers = connected(state.and(report -> !report.has(Flag.PRIMARY)));
         return NodeSpeeds.quickest(
-                majority() - 1,
-                others().stream()
-                        .map(this::of)
-                        .filter(peer -> peer.isConnected(withinMs)
-                                && peer.report(withinMs).filter(helps).isPresent())
-                        .mapToLong(peer -> peer.trips().usualMs()));
+                majority() - 1, helpers.mapToLong(peer -> peer.trips().usualMs()));
+    }
+
+    /** As {@link Flag#REACHES_MAJORITY}. */
+    boolean reachMajority() {
+        return connected(any -> true).count() >= majority() - 1;
+    }
+
+    /** Returns whether this node's padded pings reach no majority, and not only because processes have ended. */
+    boolean isCutOff() {
+        List<PeerRecord> all = others().stream().map(this::of).toList();
+        return all.stream().anyMatch(PeerRecord::isSilent)
+                && all.stream().filter(peer -> peer.failures() == 0).count() < majority() - 1;
+    }
+
+    private Stream<PeerRecord> connected(Predicate<NodeReport> state) {
+        long withinMs = 2 * PERIODS_AT_EASE * periodMs;
+        return others().stream()
+                .map(this::of)
+                .filter(peer -> peer.isConnected(withinMs)
+                        && peer.report(withinMs)
+                                .filter(state.and(NodeReport::isFit))
+                                .isPresent());
     }
 
     /** Returns whether a majority of the others could elect one of themselves on far quicker disks. */

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Sends this node's {@link Ping}s, and keeps the results in {@link Peers}. {@link Leadership} says when one is due.
+ * Sends this node's {@link Ping}s, and keeps the results in {@link Peers}. {@link PingSchedule} says when one is due.
  *
  * <ul>
  *   <li>A secondary {@linkplain #check checks} its primary, and less often the other members, with padded pings.
@@ -157,7 +157,7 @@ final class Pings {
                     if (isPadded && hasResponded) {
                         peer.returned(environment.clock().nowMs() - startMs);
                     } else if (isPadded) {
-                        peer.failed();
+                        peer.failed(Failure.isTimeout(cause));
                     }
                     if (cause == null) {
                         response.complete(answer);
@@ -174,7 +174,8 @@ final class Pings {
     private NodeReport requireFrom(Member member, NodeReport answer) {
         Member named = new Member(answer.url());
         if (!named.equals(member)
-                && membership.members().filter(all -> all.contains(named)).isPresent()) {
+                && (peers.receivers().contains(named)
+                        || answer.node().equals(parts.identity().load().node()))) {
             parts.peers().apply(member).abort(); // the next connection looks the name up again
             throw new NotAcknowledgedException("its address leads to " + answer.url(), false);
         }

@@ -56,8 +56,9 @@ final class SlowPrimary {
      * Called periodically on the primary.
      *
      * @param slow this node, if it is slow
+     * @param isOverloaded whether its link cannot carry the load. No warm-up cures that, so half the grace period is enough
      */
-    synchronized boolean mayGo(Epoch current, long startMs, Optional<SlowNode> slow) {
+    synchronized boolean mayGo(Epoch current, long startMs, Optional<SlowNode> slow, boolean isOverloaded) {
         long nowMs = clock.nowMs();
         if (!epoch.equals(Optional.of(current))) {
             epoch = Optional.of(current);
@@ -73,7 +74,8 @@ final class SlowPrimary {
             isOnTrial = false;
             notBeforeMs += slow.isPresent() ? LONG_PAUSE_MS : 0;
         }
-        return isEnabled && nowMs >= notBeforeMs && nowMs - earlierAttemptMs >= LONG_PAUSE_MS;
+        long earlyMs = isOverloaded && !isOnTrial ? GRACE_MS / 2 : 0;
+        return isEnabled && nowMs >= notBeforeMs - earlyMs && nowMs - earlierAttemptMs >= LONG_PAUSE_MS;
     }
 
     synchronized void attempted() {

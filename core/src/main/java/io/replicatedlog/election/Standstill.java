@@ -41,6 +41,8 @@ final class Standstill {
 
     private long onTheWayMs;
 
+    private long tickMs;
+
     Standstill(Leadership.Settings settings, Leadership.Parts parts, Peers peers, long nowMs) {
         this.parts = parts;
         this.peers = peers;
@@ -48,15 +50,20 @@ final class Standstill {
         this.limitMs = TIMEOUTS * timeoutMs + settings.callTimeoutMs();
         this.committingMs = nowMs;
         this.excusedMs = nowMs;
+        this.tickMs = nowMs;
     }
 
     /**
      * Called at each tick.
      *
-     * @param wasPaused whether this process has been paused, and so knows nothing about the time before
+     * @param wasPaused whether this process has been paused. That time does not count, because it could send nothing
      * @return whether the primary must step down
      */
     boolean isTooLong(long nowMs, boolean wasPaused) {
+        long pausedMs = wasPaused ? nowMs - tickMs : 0;
+        committingMs += pausedMs;
+        excusedMs += pausedMs;
+        tickMs = nowMs;
         List<Member> others = peers.others();
         int needed = peers.majority() - 1;
         long end = parts.log().end();
@@ -65,7 +72,7 @@ final class Standstill {
                 .sorted(Comparator.reverseOrder())
                 .limit(needed)
                 .reduce(parts.log().durable(), Math::min);
-        boolean hasMoved = reached > acknowledged || wasPaused;
+        boolean hasMoved = reached > acknowledged;
         acknowledged = Math.max(acknowledged, reached);
         boolean entriesWait = parts.primaryLog().committed() < end;
         committingMs = hasMoved || !entriesWait ? nowMs : committingMs;
@@ -98,7 +105,9 @@ final class Standstill {
     /** A member that is alive, but whose report does not arrive, gets the benefit of the doubt. */
     private boolean mayDoBetter(Member member) {
         return peers.responds(member)
-                ? peers.reports(member, report -> report.canLead() || report.has(Flag.PRIMARY))
+                ? peers.reports(
+                        member,
+                        report -> report.isFit() && report.has(Flag.REACHES_MAJORITY) || report.has(Flag.PRIMARY))
                 : parts.replication().isHealthy(member);
     }
 

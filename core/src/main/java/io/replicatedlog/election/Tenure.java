@@ -136,7 +136,7 @@ final class Tenure {
         Optional<SlowNode> slow = speeds.slowNodes().stream()
                 .filter(node -> node.member().equals(settings.self()))
                 .findFirst();
-        boolean mayGo = slowPrimary.mayGo(epoch, startMs, slow);
+        boolean mayGo = slowPrimary.mayGo(epoch, startMs, slow, load.isOverloaded(clock.nowMs()));
         Optional<Verdict> transfer = slow.filter(
                         any -> mayGo && !parts.log().holds().isInUse())
                 .flatMap(self -> successor(member -> canLead(member)

@@ -30,6 +30,7 @@ public final class PeerRecord {
     private long tripMs = Timing.UNKNOWN;
 
     private int failures;
+    private boolean hasTimedOut;
 
     public PeerRecord(Clock clock) {
         this.clock = clock;
@@ -57,8 +58,9 @@ public final class PeerRecord {
         failures = 0;
     }
 
-    /** A padded ping or a fetch of records has failed. */
-    public synchronized void failed() {
+    /** A padded ping has failed. */
+    public synchronized void failed(boolean isTimeout) {
+        hasTimedOut = isTimeout;
         tripMs = Timing.UNKNOWN;
         failures++;
     }
@@ -72,13 +74,19 @@ public final class PeerRecord {
         return clock.nowMs() - heardMs < withinMs;
     }
 
-    /** Returns whether each of the two nodes can call the other. */
+    /** Returns whether each of the two nodes can call the other. A primary sends batches instead of pings. */
     public synchronized boolean isConnected(long withinMs) {
-        return tripMs != Timing.UNKNOWN && clock.nowMs() - pingedMs < withinMs;
+        return tripMs != Timing.UNKNOWN
+                && (clock.nowMs() - pingedMs < withinMs || report != null && report.has(NodeReport.Flag.PRIMARY));
     }
 
     public synchronized int failures() {
         return failures;
+    }
+
+    /** Returns whether the last padded ping has timed out. */
+    public synchronized boolean isSilent() {
+        return failures > 0 && hasTimedOut;
     }
 
     public synchronized long tripMs() {

@@ -40,6 +40,12 @@ final class FormerPings {
     /** The node can lead, but is no reason to replace a slow primary. It may be storing a batch at any time, so it gets the longest wait. */
     private static NodeReport assumed(UUID node, URI url) {
         return new NodeReport(
-                node, url, Set.of(Flag.STORING, Flag.WITHOUT_PRIMARY), 0, Timing.NONE, Timing.NONE, Integer.MAX_VALUE);
+                node,
+                url,
+                Set.of(Flag.STORING, Flag.WITHOUT_PRIMARY, Flag.REACHES_MAJORITY),
+                0,
+                Timing.NONE,
+                Timing.NONE,
+                Integer.MAX_VALUE);
     }
 }

@@ -31,7 +31,9 @@ public record NodeReport(
         /** It has no primary that it can call, or is a primary without a quorum. */
         WITHOUT_PRIMARY,
         /** The nodes that it reaches and that are without a primary, itself included, are a majority. */
-        OFFERS_TO_LEAD
+        OFFERS_TO_LEAD,
+        /** The fit nodes that it reaches, with the primary and itself, are a majority. */
+        REACHES_MAJORITY
     }
 
     public boolean has(Flag flag) {

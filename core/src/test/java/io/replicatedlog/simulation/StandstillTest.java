@@ -80,6 +80,20 @@ class StandstillTest {
         });
     }
 
+    @Test
+    void shouldElectNoNodeThatKnowsThatItsLargePacketsAreLost() {
+        PacedCluster.forEachSeed(SEEDS, 5, paced -> {
+            Node primary = settled(paced);
+            List<Node> rest = paced.others(primary).subList(1, 4);
+            rest.forEach(node -> paced.loseLargePackets(paced.others(primary).get(0), node));
+            paced.runFor(7_000);
+
+            primary.kill();
+
+            paced.awaitPrimary(rest, 2_000);
+        });
+    }
+
     /** The secondary with the furthest log is the one whose large packets are lost. */
     @Test
     void shouldDoWithoutALogThatCannotBeCopied() {
@@ -96,6 +110,25 @@ class StandstillTest {
             paced.promote(rest.get(0));
 
             paced.awaitPrimary(rest, 10_000);
+        });
+    }
+
+    @Test
+    void shouldTakeNoPauseForProgress() {
+        PacedCluster.forEachSeed(SEEDS, 3, paced -> {
+            paced.configure("replicatedlog.failover", "manual");
+            Node primary = settled(paced);
+            paced.others(primary).forEach(node -> paced.loseLargePackets(primary, node));
+            paced.append(primary, 1, TWO_KILOBYTES);
+
+            for (int pause = 0; pause < 4; pause++) {
+                primary.machine.pause();
+                paced.runFor(1_100);
+                primary.machine.resume();
+                paced.runFor(2_000);
+            }
+
+            assertThat(primary.process().leadership().stalledMs()).isBetween(7_000L, 9_000L);
         });
     }
 
@@ -158,6 +191,19 @@ class StandstillTest {
         });
     }
 
+    @Test
+    void shouldElectANodeWithRoom() {
+        PacedCluster.forEachSeed(SEEDS, 5, paced -> {
+            Node primary = settled(paced);
+            paced.others(primary).get(0).disk.fill();
+            paced.runFor(7_000);
+
+            primary.kill();
+
+            paced.awaitPrimary(paced.others(primary).subList(1, 4), 2_000);
+        });
+    }
+
     // --- the choice of a successor
 
     @ParameterizedTest
@@ -188,6 +234,35 @@ class StandstillTest {
             stop(primary);
 
             paced.awaitPrimary(rest, 1_000);
+        });
+    }
+
+    @Test
+    void shouldFindAPrimaryIfTheSuccessorStopsToo() {
+        PacedCluster.forEachSeed(SEEDS, 5, paced -> {
+            Node primary = settled(paced);
+            Node successor = paced.others(primary).get(0);
+            assertThat(primary.process().leadership().successor()).contains(successor.member);
+            successor.process().leadership().stop();
+
+            stop(primary);
+
+            paced.awaitAppend(paced.awaitPrimary(paced.others(primary).subList(1, 4), 4_000), 1, 10);
+        });
+    }
+
+    @Test
+    void shouldSettleAfterTwoTransfersAtOnce() {
+        PacedCluster.forEachSeed(SEEDS, 5, paced -> {
+            Node primary = settled(paced);
+            List<Node> chosen = paced.others(primary).subList(0, 2);
+
+            chosen.forEach(node ->
+                    primary.machine.execute(() -> primary.process().leadership().transferLeadership(node.member)));
+
+            paced.runFor(2_000);
+            paced.awaitAppend(paced.awaitPrimary(paced.nodes, 4_000), 1, 10);
+            paced.assertThroughout("no further election", 10_000, paced.noElection());
         });
     }
 
@@ -257,6 +332,18 @@ class StandstillTest {
     }
 
     @Test
+    void shouldNotWaitForAnOverloadedLinkToWarmUp() {
+        PacedCluster.forEachSeed(SEEDS / 2, 3, paced -> {
+            Node primary = paced.start();
+            primary.machine.every(100, () -> paced.append(primary, 1, 2 * MBIT_PER_SECOND / 10));
+
+            primary.machine.uplink.limit(2 * MBIT_PER_SECOND);
+
+            paced.awaitPrimary(paced.others(primary), 28_000);
+        });
+    }
+
+    @Test
     void shouldKeepThePrimaryWhileOneLargeMessageHoldsUpSmallOnesOnThinLinks() {
         PacedCluster.forEachSeed(SEEDS / 2, 3, paced -> {
             Node primary = settled(paced);
@@ -302,6 +389,21 @@ class StandstillTest {
             paced.append(primary, 1, 10);
 
             paced.awaitPrimary(others, 15_000);
+        });
+    }
+
+    /** Only the node in the middle reaches a majority, and that includes the primary. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void shouldMakeWayForTheOnlyNodeThatReachesAMajority(int count) {
+        PacedCluster.forEachSeed(SEEDS, count, paced -> {
+            Node primary = settled(paced);
+            List<Node> others = paced.others(primary);
+            others.subList(2, count - 1).forEach(Node::kill);
+            paced.cluster.wire(primary, others.get(0)).block(true);
+            paced.cluster.wire(others.get(0), primary).block(true);
+
+            paced.awaitAppend(paced.awaitPrimary(List.of(others.get(1)), 15_000), 1, 10);
         });
     }
 

@@ -17,7 +17,6 @@ import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.primary.Replication;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeUrl;
@@ -52,9 +51,6 @@ public class MemberNodes {
 
     @Inject
     private IdentityStore identity;
-
-    @Inject
-    private Replication replication;
 
     @Inject
     private Confirmations confirmations;
@@ -121,8 +117,8 @@ public class MemberNodes {
         if (!isPrimary || members.list().size() == 1) {
             return answer(leadership.membership().remove(node));
         }
-        Member next = replication
-                .furthestFollower()
+        Member next = leadership
+                .successor()
                 .orElseThrow(
                         () -> RequestRefusedException.membersUnchanged(
                                 "The primary must transfer its leadership before it is removed, but no other member follows it"));
