@@ -18,6 +18,7 @@ final class NodeDisk implements AutoCloseable {
     private static final int MAX_SPARE_BYTES = 10_000_000;
 
     private final Path mountPoint;
+    private boolean isClosed;
 
     private NodeDisk(Path mountPoint) {
         this.mountPoint = mountPoint;
@@ -63,8 +64,12 @@ final class NodeDisk implements AutoCloseable {
         return Command.succeeds("mount", "-o", "remount," + size, mountPoint.toString());
     }
 
+    /** A shutdown hook may call this too. */
     @Override
-    public void close() {
-        Command.run("umount", "--lazy", mountPoint.toString());
+    public synchronized void close() {
+        if (!isClosed) {
+            isClosed = true;
+            Command.run("umount", "--lazy", mountPoint.toString());
+        }
     }
 }

@@ -15,6 +15,9 @@ final class NodeNamespace implements AutoCloseable {
     private static final AtomicInteger NEXT = new AtomicInteger();
     private static final String INTERFACE = "node";
 
+    /** Matches the packets above 1,400 bytes, which a wrong MTU loses while small ones pass. */
+    static final String LARGE = "-m length --length 1401:65535";
+
     private final String name;
     private final String gateway;
     private final String host;
@@ -56,6 +59,7 @@ final class NodeNamespace implements AutoCloseable {
         try {
             partition();
             lose();
+            loseLargeIncoming();
             repeat();
             limit(1);
             heal();
@@ -98,6 +102,21 @@ final class NodeNamespace implements AutoCloseable {
     /** Drops one packet in a hundred in each direction. */
     void lose() {
         dropBothWays("-m", "statistic", "--mode", "random", "--probability", "0.01");
+    }
+
+    /** Drops the large packets that the node receives. */
+    void loseLargeIncoming() {
+        dropIncoming(INTERFACE, LARGE);
+    }
+
+    /** Drops the large packets that the node sends to a TCP port outside. */
+    void loseLargeTo(int port) {
+        drop("OUTPUT", "-o", ("-p tcp --dport " + port + " " + LARGE).split(" "));
+    }
+
+    /** Drops the packets that arrive at a device of this namespace, and match these options of iptables. */
+    void dropIncoming(String device, String match) {
+        filter(("-A INPUT -i " + device + " " + match + " -j DROP").split(" "));
     }
 
     /** Sends one packet in ten twice. */

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class ThrottledCluster implements AutoCloseable {
     /** The nodes come first, because they must end before their disks and their network. */
     private final List<AutoCloseable> opened = new ArrayList<>();
 
+    private final Map<Host, NodeDisk> ownDisks = new HashMap<>();
     private final Tokens tokens = new Tokens();
     private final String token = tokens.of("log-admin", Tokens.ISSUER, TOKEN_VALIDITY);
     private final Path files;
@@ -136,6 +138,23 @@ public final class ThrottledCluster implements AutoCloseable {
         return fault.orElseThrow();
     }
 
+    /** Keeps the files of each node in a file system of its own, in memory. Must be called before the first start. */
+    void mountDisks() {
+        for (Host host : hosts) {
+            NodeDisk disk =
+                    open(NodeDisk.mount(files.resolve("disk-" + host.uplink().number())), "mounts");
+            // Cleans up if the test run is interrupted.
+            Runtime.getRuntime().addShutdownHook(new Thread(disk::close));
+            host.node().configure(disk.environment());
+            ownDisks.put(host, disk);
+        }
+    }
+
+    /** The file system of a node, after {@link #mountDisks}. */
+    NodeDisk diskOf(Host host) {
+        return ownDisks.get(host);
+    }
+
     /** In the order of {@code REPLICATEDLOG_NODES}. */
     public List<Host> hosts() {
         return List.copyOf(hosts);
@@ -173,6 +192,7 @@ public final class ThrottledCluster implements AutoCloseable {
     /** Ends all faults of disks and links. */
     public void heal() {
         hosts.forEach(host -> host.disk().heal());
+        ownDisks.values().forEach(NodeDisk::heal);
         hosts.forEach(host -> host.uplink().heal());
     }
 

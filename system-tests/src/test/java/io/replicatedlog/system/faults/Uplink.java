@@ -68,13 +68,24 @@ public final class Uplink {
         ip(switchNamespace, "link set " + port + " nomaster");
     }
 
-    /** Ends a cut, and keeps the limit. */
+    /** Drops the packets above 1,400 bytes that this host receives from another one, as a wrong MTU does. The sender gets no error. */
+    public void loseLargePacketsFrom(Uplink sender) {
+        host.dropIncoming(DEVICE, "-s " + sender.address() + " " + NodeNamespace.LARGE);
+    }
+
+    /** Drops a random share, from 0 to 1, of the packets that this host receives from the others. */
+    public void lose(double share) {
+        host.dropIncoming(DEVICE, "-m statistic --mode random --probability " + share);
+    }
+
+    /** Ends a cut, and keeps the other faults. */
     public void reconnect() {
         ip(switchNamespace, "link set " + port + " master " + Network.BRIDGE);
     }
 
-    /** Ends the cut and the limit. */
+    /** Ends the cut, the limit and the loss of packets. */
     public void heal() {
+        host.heal();
         rate.lift();
         reconnect();
     }
