@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @OutsidePrograms
 class SlowDisksAndLinksIT {
 
-    private static final String ELECTIONS = "replicatedlog_elections_total";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private static ThrottledCluster cluster;
@@ -68,7 +67,7 @@ class SlowDisksAndLinksIT {
         cluster.hosts().forEach(host -> host.disk().delay(Duration.ofMillis(fsyncMs)));
         assertThat(timeOf(() -> assertSucceeded(primary.admin().append("slow", 3, 10_000))))
                 .isGreaterThan(Duration.ofMillis(fsyncMs));
-        double before = elections(secondaries);
+        double before = Elections.startedBy(secondaries);
 
         primary.uplink().cut();
 
@@ -77,22 +76,22 @@ class SlowDisksAndLinksIT {
                 .until(() -> secondaries.stream().filter(Host::leads).findFirst(), Optional::isPresent)
                 .orElseThrow();
         assertSucceeded(successor.admin().append("after the failover", "majority", 10_000));
-        assertThat(elections(secondaries)).isGreaterThan(before);
+        assertThat(Elections.startedBy(secondaries)).isGreaterThan(before);
         assertThat(Metrics.of(successor.admin()).series())
-                .filteredOn(series -> series.startsWith(ELECTIONS))
+                .filteredOn(series -> series.startsWith(Elections.METRIC))
                 .anyMatch(series -> series.contains("outcome=\"abandoned\""));
     }
 
     @Test
     void shouldKeepThePrimaryWhileALargeAppendCrossesThinLinks() {
-        Elections before = Elections.soFar();
+        Elections before = Elections.of(cluster.hosts());
         cluster.hosts().forEach(host -> host.uplink().limit(5));
 
         long startedAt = System.nanoTime();
         Answer append = primary.admin().post("/api/v1/append", LogClient.bulk("x".repeat(1_000), 1_000, 3));
         cluster.awaitPrimary();
 
-        assertThat(Elections.soFar()).isEqualTo(before);
+        assertThat(Elections.of(cluster.hosts())).isEqualTo(before);
         assertSucceeded(append);
         assertThat(Duration.ofNanos(System.nanoTime() - startedAt))
                 .as("the time for two copies of 1 MB at 5 Mbit/s")
@@ -101,7 +100,7 @@ class SlowDisksAndLinksIT {
 
     @Test
     void shouldKeepThePrimaryWhenOneFsyncStallsOnBothSecondaries() {
-        Elections before = Elections.soFar();
+        Elections before = Elections.of(cluster.hosts());
         try (Load load = Load.start(List.of(primary.admin()), 8)) {
             awaitProgress(load);
 
@@ -118,7 +117,7 @@ class SlowDisksAndLinksIT {
             awaitProgress(load);
         }
         cluster.awaitPrimary();
-        assertThat(Elections.soFar()).isEqualTo(before);
+        assertThat(Elections.of(cluster.hosts())).isEqualTo(before);
     }
 
     @Test
@@ -153,26 +152,6 @@ class SlowDisksAndLinksIT {
         if (wasReady && host.getsClients()) {
             assertSucceeded(append);
         }
-    }
-
-    /** The epoch that each node knows, and the elections that all have started. */
-    private record Elections(List<Long> epochs, double started) {
-
-        static Elections soFar() {
-            List<Long> epochs = cluster.hosts().stream()
-                    .map(host -> host.admin().cluster().getJsonNumber("epoch").longValue())
-                    .toList();
-            return new Elections(epochs, elections(cluster.hosts()));
-        }
-    }
-
-    /** A node may lack the metric until its first election. */
-    private static double elections(List<Host> hosts) {
-        return hosts.stream()
-                .map(host -> Metrics.of(host.admin()))
-                .filter(metrics -> metrics.names().contains(ELECTIONS))
-                .mapToDouble(metrics -> metrics.value(ELECTIONS))
-                .sum();
     }
 
     private static void awaitProgress(Load load) {
