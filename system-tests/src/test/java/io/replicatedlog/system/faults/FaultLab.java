@@ -45,6 +45,9 @@ final class FaultLab implements AutoCloseable {
     private static final long HOUR_SECONDS = 3_600;
     private static final Duration CLIENT_LIMIT = Duration.ofSeconds(8);
 
+    /** Each large append is a client of its own, with a number above those of all other clients. */
+    private static final int FIRST_LARGE_CLIENT = 1_000_000;
+
     /** The time after which a node looks a name up again. */
     private static final long DNS_CACHE_MS = 1_000;
 
@@ -86,6 +89,12 @@ final class FaultLab implements AutoCloseable {
         CLOCK_AN_HOUR_AHEAD,
         CLOCK_AN_HOUR_BEHIND,
         DISK_FULL,
+        /** Two disks of three, so no majority has room. */
+        DISKS_FULL,
+        /** A node receives no packet above 1,400 bytes, from clients either. */
+        LARGE_PACKETS_LOST,
+        /** The primary's calls lose their packets above 1,400 bytes, and a client appends 2 kB. Lasts until a primary would step down. */
+        PRIMARY_LARGE_PACKETS_LOST,
         /** Ends with an open link, and so precedes the faults that hold links. */
         LINK_FLAPS,
         /** The link accepts connections and forwards no bytes. */
@@ -214,10 +223,12 @@ final class FaultLab implements AutoCloseable {
                     Fault.PRIMARY_CUT_OFF,
                     Fault.UPLINKS_THIN,
                     Fault.PACKETS_LOST,
+                    Fault.LARGE_PACKETS_LOST,
+                    Fault.PRIMARY_LARGE_PACKETS_LOST,
                     Fault.PACKETS_REPEATED));
         }
         if (places.subList(0, 2).stream().anyMatch(place -> place.disk.isEmpty())) {
-            possible.remove(Fault.DISK_FULL);
+            possible.removeAll(EnumSet.of(Fault.DISK_FULL, Fault.DISKS_FULL));
         }
         if (places.stream().anyMatch(place -> place.fsyncs.isEmpty())) {
             possible.removeAll(EnumSet.of(Fault.DISKS_SLOW, Fault.DISK_STALLS, Fault.SECONDARY_DISKS_STALL));
@@ -298,6 +309,10 @@ final class FaultLab implements AutoCloseable {
             case PACKETS_REPEATED ->
                 places.forEach(each -> each.network.orElseThrow().repeat());
             case DISK_FULL -> places.get(random.nextInt(2)).disk.orElseThrow().fill();
+            case DISKS_FULL ->
+                places.subList(0, 2).forEach(each -> each.disk.orElseThrow().fill());
+            case LARGE_PACKETS_LOST -> place.network.orElseThrow().loseLargeIncoming();
+            case PRIMARY_LARGE_PACKETS_LOST -> loseLargeCalls(primary, secondaries);
             case NO_DESCRIPTORS -> {
                 DescriptorShortage shortage = new DescriptorShortage(node);
                 try (shortage) {
@@ -391,6 +406,19 @@ final class FaultLab implements AutoCloseable {
         fault.run();
         Pause.ofMs(DNS_CACHE_MS);
         links.values().forEach(FaultyLink::reset);
+    }
+
+    /** The load's messages may all fit into small packets. The large append stays open, so the checker accepts any outcome. */
+    private void loseLargeCalls(LibertyNode primary, List<LibertyNode> secondaries) {
+        NodeNamespace network =
+                places.get(cluster.nodes().indexOf(primary)).network.orElseThrow();
+        secondaries.forEach(
+                other -> network.loseLargeTo(URI.create(links.get(other).url()).getPort()));
+        int client = FIRST_LARGE_CLIENT + injected.get(Fault.PRIMARY_LARGE_PACKETS_LOST);
+        String message = "large " + client + " " + "x".repeat(2_000);
+        load.history().append(client, message, 2);
+        new LogClient(primary.url(), CLIENT_LIMIT).appendAsync(message, 2);
+        Pause.ofMs(5_000); // for an election
     }
 
     private void stallDisks(List<LibertyNode> together) {

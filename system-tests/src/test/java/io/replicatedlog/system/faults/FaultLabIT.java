@@ -39,6 +39,9 @@ class FaultLabIT {
                     Set.of(Fault.BIT_FLIPPED, Fault.TRIMMED),
                     Set.of(Fault.MEMBER_LEAVES_AND_RETURNS),
                     Set.of(Fault.DISK_FULL),
+                    Set.of(Fault.DISKS_FULL),
+                    Set.of(Fault.LARGE_PACKETS_LOST),
+                    Set.of(Fault.PRIMARY_LARGE_PACKETS_LOST),
                     Set.of(Fault.NODE_PARTITIONED, Fault.CLOCK_AN_HOUR_AHEAD),
                     Set.of(Fault.PRIMARY_KILLED, Fault.CLOCK_AN_HOUR_BEHIND))) {
                 Set<Fault> possible = new HashSet<>(faults);
