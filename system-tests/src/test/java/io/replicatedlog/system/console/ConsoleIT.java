@@ -525,6 +525,24 @@ class ConsoleIT {
     }
 
     @Test
+    void shouldSayThatAStalledPrimaryCommitsNothing() {
+        String document = """
+                {"role":"PRIMARY","url":"http://node1:8080","logId":"a","epoch":7,"primary":"http://node1:8080",
+                 "leadership":[{"at":"2026-01-01T00:00:00Z","epoch":7,"primary":"http://node1:8080"}],
+                 "start":0,"end":11,"committed":10,"nodes":2,"learners":[],"membership":[],
+                 "members":["http://node1:8080","http://node2:8080"],
+                 "quorum":{"required":2,"healthy":2},"waitingAppends":1,"stalledSeconds":12,
+                 "storage":{"kind":"file","durable":11},"secondaries":[%s]}
+                """.formatted(secondary(2, "member", "HEALTHY", "SENDING", 10, ""));
+
+        pretending(document, () -> {
+            page.awaitText("#health", "Commits nothing");
+            page.awaitText("#trouble", "The log commits nothing\nEntries have waited for 12 s without progress");
+            page.awaitText("#nodes li:nth-child(1)", "primary, commits no appends");
+        });
+    }
+
+    @Test
     void shouldForbidForeignContentInThePage() {
         Map<String, List<String>> headers = cluster.primary().client().get("/").headers();
 
