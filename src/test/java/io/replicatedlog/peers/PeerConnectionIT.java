@@ -14,6 +14,7 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.Handover;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.settings.NodeConfig;
@@ -125,7 +126,8 @@ class PeerConnectionIT {
             }
 
             // The same failure ends a call without the annotation.
-            CompletableFuture<?> once = CompletableFuture.supplyAsync(() -> connection.startElection(EPOCH));
+            CompletableFuture<?> once =
+                    CompletableFuture.supplyAsync(() -> connection.startElection(new Handover(EPOCH, false)));
             accept(peer).close();
             assertThrows(ExecutionException.class, () -> once.get(5, TimeUnit.SECONDS));
         }

@@ -32,6 +32,8 @@ final class LinkLoad {
 
     private final Deque<Tick> waiting = new ArrayDeque<>();
 
+    private boolean isGrowing;
+
     private record Tick(long atMs, long end, long bytes, long backlogBytes) {}
 
     LinkLoad(Leadership.Parts parts, Peers peers) {
@@ -48,9 +50,8 @@ final class LinkLoad {
         bulk.add(
                 nowMs,
                 peers.others().stream().anyMatch(other -> parts.replication().bulkMs(other) > 0) ? 100 : 0);
-        overrun.add(
-                nowMs,
-                isGrowing(nowMs, acknowledged) && isMoving && batchMs >= SLOW_BATCH_MS ? Math.min(batchMs, 999) : 0);
+        isGrowing = isGrowing(nowMs, acknowledged);
+        overrun.add(nowMs, isGrowing && isMoving && batchMs >= SLOW_BATCH_MS ? Math.min(batchMs, 999) : 0);
     }
 
     private long onLinkMs(Member secondary) {
@@ -78,8 +79,9 @@ final class LinkLoad {
         return (nowMs - oldest.atMs() < LONG_WAIT_MS ? 0.9 : 1.1) * backlog > oldest.backlogBytes();
     }
 
-    boolean isOverloaded(long nowMs) {
-        return overrun.timing(nowMs).lastingMs() > 0;
+    /** Returns whether an entry has waited long for a majority, and the backlog does not shrink. */
+    boolean isFarBehind(long nowMs) {
+        return isGrowing && !waiting.isEmpty() && nowMs - waiting.getFirst().atMs() >= LONG_WAIT_MS;
     }
 
     Timing trips(Member secondary, long nowMs) {

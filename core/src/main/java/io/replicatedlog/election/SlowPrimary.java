@@ -56,9 +56,9 @@ final class SlowPrimary {
      * Called periodically on the primary.
      *
      * @param slow this node, if it is slow
-     * @param isOverloaded whether its link cannot carry the load. No warm-up cures that, so half the grace period is enough
+     * @param isFarBehind whether entries wait for many seconds. Their clients cannot wait for a warm-up, unless a transfer has just failed to help
      */
-    synchronized boolean mayGo(Epoch current, long startMs, Optional<SlowNode> slow, boolean isOverloaded) {
+    synchronized boolean mayGo(Epoch current, long startMs, Optional<SlowNode> slow, boolean isFarBehind) {
         long nowMs = clock.nowMs();
         if (!epoch.equals(Optional.of(current))) {
             epoch = Optional.of(current);
@@ -74,8 +74,8 @@ final class SlowPrimary {
             isOnTrial = false;
             notBeforeMs += slow.isPresent() ? LONG_PAUSE_MS : 0;
         }
-        long earlyMs = isOverloaded && !isOnTrial ? GRACE_MS / 2 : 0;
-        return isEnabled && nowMs >= notBeforeMs - earlyMs && nowMs - earlierAttemptMs >= LONG_PAUSE_MS;
+        boolean isUrgent = isFarBehind && !isOnTrial && notBeforeMs == startMs + GRACE_MS;
+        return isEnabled && (nowMs >= notBeforeMs || isUrgent) && nowMs - earlierAttemptMs >= LONG_PAUSE_MS;
     }
 
     synchronized void attempted() {

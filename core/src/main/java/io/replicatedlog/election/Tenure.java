@@ -136,12 +136,13 @@ final class Tenure {
         Optional<SlowNode> slow = speeds.slowNodes().stream()
                 .filter(node -> node.member().equals(settings.self()))
                 .findFirst();
-        boolean mayGo = slowPrimary.mayGo(epoch, startMs, slow, load.isOverloaded(clock.nowMs()));
+        boolean isFarBehind = load.isFarBehind(clock.nowMs());
+        boolean mayGo = slowPrimary.mayGo(epoch, startMs, slow, isFarBehind);
         Optional<Verdict> transfer = slow.filter(
                         any -> mayGo && !parts.log().holds().isInUse())
                 .flatMap(self -> successor(member -> canLead(member)
                                 && speeds.isQuickerThan(self, member)
-                                && (hasCaughtUp(member) || self.cause() == SlowNode.Cause.NETWORK))
+                                && (hasCaughtUp(member) || isFarBehind || self.cause() == SlowNode.Cause.NETWORK))
                         .map(to -> new Transfer(to, self.describe(), true)));
         transfer.ifPresent(any -> slowPrimary.attempted());
         return transfer;
