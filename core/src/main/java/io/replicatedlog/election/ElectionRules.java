@@ -276,12 +276,20 @@ final class ElectionRules {
      * @return {@code false}, without a change, if this node must {@link #follow} the primary first
      */
     synchronized boolean heartbeat(Epoch currentEpoch) {
-        boolean isFollowing =
-                currentEpoch.equals(followed) && !(state instanceof PreVoting || state instanceof Candidate);
+        boolean isFollowing = currentEpoch.equals(followed)
+                && heartbeatMs.isPresent()
+                && !(state instanceof PreVoting || state instanceof Candidate);
         if (isFollowing) {
             recordHeartbeat(currentEpoch);
         }
         return isFollowing;
+    }
+
+    /** A large batch is a heartbeat from its first bytes on. On a thin link, it crowds out all other calls. */
+    synchronized void batchArrives() {
+        if (followed != null) {
+            heartbeat(followed);
+        }
     }
 
     private void recordHeartbeat(Epoch currentEpoch) {
@@ -638,16 +646,21 @@ final class ElectionRules {
         return epoch;
     }
 
-    /** This node has voted for itself, and is a candidate from now on. */
-    synchronized void electionStarted(Election next) {
+    /**
+     * This node has voted for itself, and is a candidate from now on.
+     *
+     * @return {@code false} if the attempt has ended while the vote was being stored
+     */
+    synchronized boolean electionStarted(Election next) {
+        if (!(state instanceof StoringVote stored) || stored.epoch() != next.epoch()) {
+            return false;
+        }
         long nowMs = clock.nowMs();
-        StoringVote stored =
-                state instanceof StoringVote storing ? storing : new StoringVote(false, next.epoch(), nowMs);
-        giveUpBelow(next.epoch());
         followed = null;
         long claimsMs = TIMEOUTS_OF_FAIL_OVER * timeoutMs + 4 * (nowMs - stored.sinceMs());
         state = new Candidate(stored.isRequested(), next, nowMs + claimsMs, nowMs);
         voted();
+        return true;
     }
 
     /**
@@ -744,6 +757,7 @@ final class ElectionRules {
         boolean isCurrent = end(won);
         if (isCurrent) {
             state = new Leading(clock.nowMs(), LONG_AGO);
+            timer.restart(timeoutMs); // a tick that began before the win must not start a pre-vote
         }
         return isCurrent;
     }
@@ -795,7 +809,9 @@ final class ElectionRules {
 
     // --- 9. A primary that cannot continue steps down, or transfers its leadership
     //
-    // Tenure decides that, and chooses the successor.
+    // A primary that is unhealthy, or whose storage has failed, steps down at once (Leadership). Tenure has the other
+    // reasons, and
+    // chooses the successor.
 
     /**
      * This node is the primary at this tick. After its epoch, another node has one time-out to start the next one.

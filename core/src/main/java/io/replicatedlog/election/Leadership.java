@@ -310,6 +310,9 @@ public final class Leadership implements Replica.Listener {
     }
 
     private void tickAsSecondary(Optional<String> unhealthy) {
+        if (parts.replica().work().hasArrivedWithin(2 * settings.tickMs())) {
+            rules.batchArrives();
+        }
         schedule.asSecondary();
         noticeLostPrimary();
         recordPrimary();
@@ -562,7 +565,9 @@ public final class Leadership implements Replica.Listener {
                 && voters.sufficient().isEmpty()) {
             election.spare(peers.doubtful());
         }
-        rules.electionStarted(election);
+        if (!rules.electionStarted(election)) {
+            return;
+        }
         parts.readOnlyMode().enter(Cause.RECOVERY, "no primary: this node started an election in epoch " + epoch);
         recordPrimary();
         election.requestVotes();
@@ -753,7 +758,7 @@ public final class Leadership implements Replica.Listener {
         return transfer(to, false, 0).run();
     }
 
-    /** A transfer that ends when a member is known to be the primary. It waits for a candidate at work, however slow the disks are. */
+    /** Prepares a transfer that ends when a member is known to be the primary. It waits for a candidate on slow disks. */
     private LeadershipTransfer transfer(Member to, boolean isForSlowness, long catchUpMs) {
         return transfer(new Plan(
                 to,
@@ -773,7 +778,7 @@ public final class Leadership implements Replica.Listener {
      * connections, so the successor's request for a vote may never arrive. This node therefore steps down as soon as the
      * successor has started its election.
      *
-     * @return whether this node is no longer the primary
+     * @return {@code false} if there is a successor, and it has not started its election in time
      */
     public CompletionStage<Boolean> transferLeadershipOnStop() {
         BooleanSupplier isOver = () -> parts.primaryLog().currentEpoch().isEmpty();

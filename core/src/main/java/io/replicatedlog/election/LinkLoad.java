@@ -19,12 +19,18 @@ final class LinkLoad {
     /** A client that outruns quicker batches has not met a thin link. */
     private static final long SLOW_BATCH_MS = 500;
 
+    /** {@link RecentTimes} would count a longer time for earlier seconds too. */
+    private static final long MAX_SAMPLE_MS = 999;
+
     private static final long LONG_WAIT_MS = 6_000;
     private static final int MAX_TICKS = 1_000;
 
     private final Leadership.Parts parts;
     private final Peers peers;
+
+    /** The share of ticks with large batches in flight, in percent. */
     private final RecentTimes bulk = new RecentTimes();
+
     private final RecentTimes overrun = new RecentTimes();
 
     /** The last tick whose entries a majority has acknowledged, and the later ones at which the log had grown. */
@@ -51,7 +57,7 @@ final class LinkLoad {
                 nowMs,
                 peers.others().stream().anyMatch(other -> parts.replication().bulkMs(other) > 0) ? 100 : 0);
         isGrowing = isGrowing(nowMs, acknowledged);
-        overrun.add(nowMs, isGrowing && isMoving && batchMs >= SLOW_BATCH_MS ? Math.min(batchMs, 999) : 0);
+        overrun.add(nowMs, isGrowing && isMoving && batchMs >= SLOW_BATCH_MS ? Math.min(batchMs, MAX_SAMPLE_MS) : 0);
     }
 
     private long onLinkMs(Member secondary) {
@@ -84,6 +90,7 @@ final class LinkLoad {
         return isGrowing && !waiting.isEmpty() && nowMs - waiting.getFirst().atMs() >= LONG_WAIT_MS;
     }
 
+    /** The times that count as the round trips to a secondary. */
     Timing trips(Member secondary, long nowMs) {
         return bulk.timing(nowMs).usualMs() > 0
                 ? overrun.timing(nowMs)

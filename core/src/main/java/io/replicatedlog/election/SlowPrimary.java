@@ -31,6 +31,9 @@ final class SlowPrimary {
     /** Set from the start of an epoch that has replaced a slow primary until the end of its grace period. */
     private boolean isOnTrial;
 
+    /** Set in an epoch that has not replaced a slow primary, until its first attempt. */
+    private boolean mayHurry;
+
     /** The times of this node's last two attempts, in any epoch. */
     private long lastAttemptMs = LONG_AGO;
 
@@ -63,6 +66,7 @@ final class SlowPrimary {
         if (!epoch.equals(Optional.of(current))) {
             epoch = Optional.of(current);
             isOnTrial = startMs - requestedMs < GRACE_MS;
+            mayHurry = !isOnTrial;
             notBeforeMs = startMs + GRACE_MS;
         }
         if (slow.isPresent() && !hasWarned) {
@@ -74,11 +78,12 @@ final class SlowPrimary {
             isOnTrial = false;
             notBeforeMs += slow.isPresent() ? LONG_PAUSE_MS : 0;
         }
-        boolean isUrgent = isFarBehind && !isOnTrial && notBeforeMs == startMs + GRACE_MS;
+        boolean isUrgent = isFarBehind && mayHurry;
         return isEnabled && (nowMs >= notBeforeMs || isUrgent) && nowMs - earlierAttemptMs >= LONG_PAUSE_MS;
     }
 
     synchronized void attempted() {
+        mayHurry = false;
         earlierAttemptMs = lastAttemptMs;
         lastAttemptMs = clock.nowMs();
         notBeforeMs = lastAttemptMs + GRACE_MS; // counts only if this epoch goes on

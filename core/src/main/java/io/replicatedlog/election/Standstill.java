@@ -12,7 +12,7 @@ import java.util.List;
  *
  * <ul>
  *   <li>The secondaries report that the entries are on their way, over a thin link or onto a slow disk. Even that wait has a limit.
- *   <li>No other member could do better. The primary then stays, and says that it commits nothing.
+ *   <li>No other member is known that could do better, as when this one is cut off. The primary then stays, and says that it commits nothing.
  * </ul>
  *
  * <p>One object for each epoch. Not thread-safe: guarded by the monitor of {@link Tenure}.
@@ -33,7 +33,7 @@ final class Standstill {
     /** The highest offset that a majority has acknowledged in this epoch. */
     private long acknowledged;
 
-    /** The last times at which that offset moved, or nothing waited for it. */
+    /** The last time at which that offset moved, or nothing waited for it. Only for {@link #stalledMs}. */
     private long committingMs;
 
     /** The last time without a reason to step down, and the last at which entries were on their way. */
@@ -102,7 +102,7 @@ final class Standstill {
         return report.has(Flag.STORING) && report.isFit();
     }
 
-    /** A member that is alive, but whose report does not arrive, gets the benefit of the doubt. */
+    /** A member that is alive, but whose report does not arrive, is assumed to be fit. */
     private boolean mayDoBetter(Member member) {
         return peers.responds(member)
                 ? peers.reports(

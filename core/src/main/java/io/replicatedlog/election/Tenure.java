@@ -33,8 +33,8 @@ import java.util.function.Supplier;
  */
 final class Tenure {
 
-    /** The records need so many periods to show whether the others can call a new primary. */
-    private static final int FIRST_PERIODS = 3;
+    /** The records need so many periods to show whether the others can call a new primary. A failed transfer is followed by as many. */
+    private static final int QUIET_PERIODS = 3;
 
     private final Epoch epoch;
     private final Leadership.Settings settings;
@@ -46,6 +46,9 @@ final class Tenure {
     private final long startMs;
     private final Standstill standstill;
     private final LinkLoad load;
+
+    /** The start of the epoch, or the end of the last transfer. */
+    private long quietSinceMs;
 
     /** The time of the last look for a reason to transfer, and the ends of the log at the last two. */
     private long lookedMs;
@@ -79,6 +82,7 @@ final class Tenure {
         this.standstill = new Standstill(settings, parts, peers, startMs);
         this.load = new LinkLoad(parts, peers);
         this.lookedMs = startMs;
+        this.quietSinceMs = startMs;
     }
 
     Epoch epoch() {
@@ -102,10 +106,11 @@ final class Tenure {
             return Optional.empty();
         }
         if (isStuck) {
-            return Optional.of(new StepDown(
-                    "a majority has acknowledged nothing beyond offset " + standstill.acknowledged() + " of "
-                            + parts.log().end() + ". Check this node's network, also its MTU, and its threads"));
+            return Optional.of(new StepDown("a majority has acknowledged nothing beyond offset "
+                    + standstill.acknowledged() + " of " + parts.log().end()
+                    + ". Check this node's network, also its MTU, its disk and its threads"));
         }
+        quietSinceMs = mayTransfer ? quietSinceMs : nowMs;
         if (nowMs - lookedMs < settings.pingMs()) {
             return Optional.empty();
         }
@@ -113,7 +118,7 @@ final class Tenure {
         earlierEnd = lastEnd;
         lastEnd = parts.log().end();
         boolean isReady =
-                mayTransfer && parts.primaryLog().isEstablished() && ageMs() >= FIRST_PERIODS * settings.pingMs();
+                parts.primaryLog().isEstablished() && nowMs - quietSinceMs >= QUIET_PERIODS * settings.pingMs();
         return isReady ? ifUnreachable().or(this::ifFull).or(this::ifSlow) : Optional.empty();
     }
 
@@ -153,18 +158,14 @@ final class Tenure {
      * reaches a majority, has caught up, has not just failed as the primary, is quick, and holds most of the log.
      */
     synchronized Optional<Member> successor(Predicate<Member> condition) {
-        List<Member> eligible = peers.others().stream()
+        return peers.others().stream()
                 .filter(parts.replication()::isHealthyFollower)
                 .filter(condition)
-                .toList();
-        return eligible.isEmpty()
-                ? Optional.empty()
-                : eligible.stream()
-                        .max(Comparator.comparing(this::canLead)
-                                .thenComparing(this::hasCaughtUp)
-                                .thenComparing(member -> !peers.reports(member, report -> report.has(Flag.YIELDING)))
-                                .thenComparing(speeds()::isQuick)
-                                .thenComparingLong(parts.primaryLog()::held));
+                .max(Comparator.comparing(this::canLead)
+                        .thenComparing(this::hasCaughtUp)
+                        .thenComparing(member -> !peers.reports(member, report -> report.has(Flag.YIELDING)))
+                        .thenComparing(speeds()::isQuick)
+                        .thenComparingLong(parts.primaryLog()::held));
     }
 
     private boolean canLead(Member member) {

@@ -30,6 +30,10 @@ public final class BatchWork {
         arrivedMs = clock.nowMs();
     }
 
+    public synchronized boolean hasArrivedWithin(long ms) {
+        return clock.nowMs() - arrivedMs < ms;
+    }
+
     /** Runs a step that may wait for the disk. */
     <T> T step(Supplier<T> step) {
         count(1);
@@ -46,7 +50,6 @@ public final class BatchWork {
     }
 
     public synchronized boolean isUnderWay() {
-        long nowMs = clock.nowMs();
-        return nowMs - arrivedMs < GAP_MS || steps > 0 && nowMs - stepsSinceMs >= SLOW_STEP_MS;
+        return hasArrivedWithin(GAP_MS) || steps > 0 && clock.nowMs() - stepsSinceMs >= SLOW_STEP_MS;
     }
 }

@@ -99,7 +99,7 @@ class SlownessWithOtherFaultsTest {
     // --- slow fsyncs
 
     @ParameterizedTest
-    @ValueSource(ints = {1_000, 2_000, 4_000})
+    @ValueSource(ints = {400, 1_000, 2_000, 4_000})
     void shouldNotWaitForTheOnlySlowDiskOfFive(int fsyncMs) {
         PacedCluster.forEachSeed(SEEDS, 5, paced -> {
             Node primary = paced.start();
@@ -109,7 +109,7 @@ class SlownessWithOtherFaultsTest {
 
             primary.kill();
 
-            assertPrimaryWithin(paced, paced.others(primary), 2_000);
+            assertPrimaryWithin(paced, paced.others(primary).subList(1, 4), 2_000);
         });
     }
 

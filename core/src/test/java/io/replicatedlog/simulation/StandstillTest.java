@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.retention.TrimRequests;
+import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.speed.SlowNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,20 @@ class StandstillTest {
             primary.kill();
 
             paced.awaitPrimary(rest, 2_000);
+        });
+    }
+
+    /** Its vote would oblige the candidate to fetch the entry that it could not send. */
+    @Test
+    void shouldElectTheFirstCandidateWithoutTheVoteOfThePrimaryThatFailed() {
+        PacedCluster.forEachSeed(2 * SEEDS, 3, paced -> {
+            Node primary = settled(paced);
+            paced.others(primary).forEach(node -> paced.loseLargePackets(primary, node));
+            paced.others(primary).get(1).machine.slowDisk.setFsyncMs(50);
+
+            paced.append(primary, 1, TWO_KILOBYTES);
+
+            paced.awaitPrimary(paced.others(primary).subList(0, 1), 7_000);
         });
     }
 
@@ -192,6 +207,22 @@ class StandstillTest {
     }
 
     @Test
+    void shouldPauseAfterATransferThatHasFailed() {
+        PacedCluster.forEachSeed(SEEDS, 3, paced -> {
+            Node primary = settled(paced);
+            paced.others(primary).forEach(node -> node.process().leadership().stop());
+            BooleanSupplier isTransferring = () -> primary.disk.readOnlyMode().isFor(ReadOnlyMode.Cause.TRANSFER);
+
+            primary.disk.fill();
+
+            paced.await("a transfer", 4_000, isTransferring);
+            paced.await("its end", 3_000, () -> !isTransferring.getAsBoolean());
+            paced.assertThroughout("no transfer", 2_500, () -> !isTransferring.getAsBoolean());
+            paced.await("the next transfer", 2_000, isTransferring);
+        });
+    }
+
+    @Test
     void shouldElectANodeWithRoom() {
         PacedCluster.forEachSeed(SEEDS, 5, paced -> {
             Node primary = settled(paced);
@@ -200,7 +231,7 @@ class StandstillTest {
 
             primary.kill();
 
-            paced.awaitPrimary(paced.others(primary).subList(1, 4), 2_000);
+            paced.awaitPrimary(paced.others(primary).subList(1, 4), 1_000);
         });
     }
 
@@ -355,6 +386,20 @@ class StandstillTest {
 
             paced.assertThroughout("no election", 90_000, paced.noElection());
             assertThat(large).isCompleted();
+        });
+    }
+
+    @Test
+    void shouldKeepThePrimaryWhileNothingButALargeBatchArrives() {
+        PacedCluster.forEachSeed(SEEDS, 3, paced -> {
+            Node primary = settled(paced);
+
+            for (Node node : paced.others(primary)) {
+                paced.cluster.wire(primary, node).block(true);
+                node.machine.every(100, node.process().replica().work()::arriving);
+            }
+
+            paced.assertThroughout("no election", 4_000, paced.noElection());
         });
     }
 

@@ -128,7 +128,20 @@ class ShippedBenchmark {
                 measureFailover(LAST + ", TLS and tokens", last);
                 measureFailover(PRESENT + ", TLS and tokens", present);
             }
+            Pause.ofMs(1_000 * IDLE_S);
+            for (int round = 0; round < 3; round++) {
+                measureIdle(Map.of(LAST + ", TLS and tokens", last, PRESENT + ", TLS and tokens", present));
+            }
         }
+    }
+
+    private void measureIdle(Map<String, ShippedCluster> systems) {
+        Map<String, Double> before = new LinkedHashMap<>();
+        systems.forEach((system, nodes) -> before.put(system, cpuSeconds(nodes)));
+        Pause.ofMs(1_000 * IDLE_S);
+        systems.forEach((system, nodes) -> note(
+                "idle after those, % of a core for each node",
+                system, 100 * (cpuSeconds(nodes) - before.get(system)) / IDLE_S));
     }
 
     private void measureFailover(String system, ShippedCluster nodes) {
