@@ -666,7 +666,7 @@ final class ElectionRules {
     /**
      * Returns whether this candidate still claims its epoch. Without a limit, a long copy would keep a node with the whole log from taking
      * over. The limit grows with the time of its own vote, because the other votes and the start of the epoch take as long on similar
-     * disks. The wait for its own vote ends when its disk counts as hung.
+     * disks. The wait for its own vote ends once it is {@linkplain #isOutpaced outpaced}.
      *
      * <p>A candidate that cannot win holds off no rival. Example: an operator keeps promoting B in a new cluster, whose log only A can create.
      * Nor does one that must copy the log of a node to which its large packets fail.

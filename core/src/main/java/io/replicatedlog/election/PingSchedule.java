@@ -101,9 +101,7 @@ record PingSchedule(
             if (!rules.standsIn(epoch)) {
                 return;
             }
-            if (parts.livenessFailure().get().isPresent()) {
-                rules.giveUp(); // as the next tick would
-            } else if (rules.claims(epoch) && (delayMs == periodMs || rules.isStoringOwnVote())) {
+            if (rules.claims(epoch) && (delayMs == periodMs || rules.isStoringOwnVote())) {
                 peers.others().forEach(voter -> pings.claim(voter, epoch, 0, () -> rules.claimAccepted(voter, epoch)));
             }
             asCandidate(epoch, periodMs);

@@ -101,11 +101,11 @@ class StandstillTest {
         PacedCluster.forEachSeed(2 * SEEDS, 3, paced -> {
             Node primary = settled(paced);
             paced.others(primary).forEach(node -> paced.loseLargePackets(primary, node));
-            paced.others(primary).get(1).machine.slowDisk.setFsyncMs(50);
+            paced.others(primary).forEach(node -> node.machine.slowDisk.setFsyncMs(20));
 
             paced.append(primary, 1, TWO_KILOBYTES);
 
-            paced.awaitPrimary(paced.others(primary).subList(0, 1), 7_000);
+            paced.awaitPrimary(paced.others(primary), 7_000);
         });
     }
 

@@ -308,7 +308,8 @@ class StandstillIT {
         }
     }
 
-    private static void assertTrims(Host leader, long before) {
+    private void assertTrims(Host leader, long before) {
+        acknowledged.keySet().removeIf(offset -> offset < before);
         assertSucceeded(leader.admin().post("/api/v1/trim", "{\"before\":" + before + "}"));
         for (Host host : cluster.hosts()) {
             await(host + " has trimmed")
