@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterStateTest {
 
-    private final SampleCluster cluster = new SampleCluster(Map.of());
+    private final SampleCluster cluster = new SampleCluster(Map.of("replicatedlog.failover", "manual"));
 
     @ParameterizedTest
     @ValueSource(strings = {"http://a:1", "http://b:1", "http://c:1"})
