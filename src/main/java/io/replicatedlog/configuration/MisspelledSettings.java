@@ -21,6 +21,9 @@ final class MisspelledSettings {
     /** The number of wrong characters up to which two long names are taken for the same. */
     private static final int MAX_TYPOS = 2;
 
+    /** A name that differs in more characters has another meaning. */
+    private static final int MAX_TYPOS_OF_A_SUGGESTION = 5;
+
     private static final int MIN_LONG = 12;
 
     private MisspelledSettings() {}
@@ -65,7 +68,8 @@ final class MisspelledSettings {
                 .min(Comparator.comparingInt(setting -> typos(variable, setting)))
                 .orElseThrow();
         String suggested = name.equals(variable) ? nearest : settings.get(nearest);
-        return "Unknown setting " + name + " has no effect; did you mean " + suggested + "?";
+        return "Unknown setting " + name + " has no effect"
+                + (typos(variable, nearest) <= MAX_TYPOS_OF_A_SUGGESTION ? "; did you mean " + suggested + "?" : "");
     }
 
     /** The Levenshtein distance: the number of characters to insert, delete or replace. */

@@ -49,6 +49,12 @@ class MisspelledSettingsTest {
     }
 
     @Test
+    void shouldSuggestNoUnrelatedName() {
+        assertThat(warnings("REPLICATEDLOG_WARM_UP"))
+                .containsExactly("Unknown setting REPLICATEDLOG_WARM_UP has no effect");
+    }
+
+    @Test
     void shouldWarnOnceOfAnEnvironmentVariable() {
         assertThat(MisspelledSettings.warnings(List.of("replicatedlog.quorums", "REPLICATEDLOG_QUORUMS"), known()))
                 .containsExactly(

@@ -64,7 +64,8 @@ record PingSchedule(
                     }
                     if (failure != null && failures == Peers.FAILURES + 1 && isPrimaryUnreachable()) {
                         LOG.warning("Cannot call the primary " + primary + ", although its heartbeats arrive ("
-                                + Failure.describe(failure) + "). Check its port, its certificate and the network");
+                                + Failure.describe(failure)
+                                + "). Check its port, its certificate and the network, also its MTU");
                     }
                 }))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));

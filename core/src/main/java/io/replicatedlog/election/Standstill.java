@@ -79,7 +79,9 @@ final class Standstill {
 
         long done = Math.min(reached + 1, end);
         List<Member> finished = others.stream()
-                .filter(other -> follows(other) && parts.primaryLog().held(other) >= done)
+                .filter(other -> follows(other)
+                        && !peers.reports(other, its -> its.has(Flag.FULL))
+                        && parts.primaryLog().held(other) >= done)
                 .toList();
         boolean isIdle = !entriesWait && parts.primaryLog().isEstablished() && finished.size() >= needed;
         if (hasMoved || isIdle || others.stream().noneMatch(this::mayDoBetter)) {

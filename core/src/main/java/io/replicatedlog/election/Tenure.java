@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 
 /**
  * Decides how long this node stays the primary of one epoch, and who follows it. Apart from a higher epoch and its own ill health, a
@@ -35,6 +36,8 @@ final class Tenure {
 
     /** The records need so many periods to show whether the others can call a new primary. A failed transfer is followed by as many. */
     private static final int QUIET_PERIODS = 3;
+
+    private static final Logger LOG = Logger.getLogger(Tenure.class.getName());
 
     private final Epoch epoch;
     private final Leadership.Settings settings;
@@ -55,6 +58,8 @@ final class Tenure {
 
     private long lastEnd;
     private long earlierEnd;
+
+    private boolean isStalled;
 
     /** A decision to leave office. */
     sealed interface Verdict {}
@@ -101,7 +106,14 @@ final class Tenure {
     synchronized Optional<Verdict> tick(boolean wasPaused, boolean mayTransfer) {
         long nowMs = clock.nowMs();
         boolean isStuck = standstill.isTooLong(nowMs, wasPaused);
-        load.sample(nowMs, standstill.acknowledged(), standstill.stalledMs(nowMs) == 0);
+        boolean wasStalled = isStalled;
+        isStalled = standstill.stalledMs(nowMs) > 0;
+        load.sample(nowMs, standstill.acknowledged(), !isStalled);
+        if (isStalled && !wasStalled) {
+            LOG.warning("The log commits nothing: a majority has acknowledged nothing beyond offset "
+                    + standstill.acknowledged()
+                    + ". Check the secondaries, and the network between the nodes, also its MTU");
+        }
         if (!settings.isAutomatic()) {
             return Optional.empty();
         }
@@ -126,7 +138,7 @@ final class Tenure {
         return successor(member -> peers.reports(member, report -> report.canLead() && report.has(Flag.OFFERS_TO_LEAD)))
                 .map(to -> new Transfer(
                         to,
-                        "a majority of the members cannot call this node. Check its port, its certificate and the network",
+                        "a majority of the members cannot call this node. Check its port, its certificate and the network, also its MTU",
                         false));
     }
 

@@ -4,8 +4,10 @@ import static io.replicatedlog.simulation.PacedCluster.MBIT_PER_SECOND;
 import static io.replicatedlog.simulation.PacedCluster.MEGABYTE;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Faults of a {@link PacedCluster} that last until their node or their link is healed, which may be never. */
@@ -16,6 +18,8 @@ final class LastingFaults {
     private final PacedCluster paced;
     private final Random random;
     private final List<String> history = new ArrayList<>();
+
+    private final Set<Node> thin = new HashSet<>();
 
     private enum Type {
         KILLED,
@@ -71,7 +75,10 @@ final class LastingFaults {
             case DISK_FULL -> node.disk.fill();
             case SLOW_FSYNCS -> node.machine.slowDisk.setFsyncMs(random.nextInt(1 + random.nextInt(3_000)));
             case FSYNCS_GROW_WITH_BYTES -> node.machine.slowDisk.limit((1L + random.nextInt(50)) * MEGABYTE);
-            case THIN_LINK -> node.machine.uplink.limit((1L + random.nextInt(5)) * MBIT_PER_SECOND);
+            case THIN_LINK -> {
+                node.machine.uplink.limit((1L + random.nextInt(5)) * MBIT_PER_SECOND);
+                thin.add(node);
+            }
             case DISTANT -> peers.forEach(peer -> paced.separate(node, peer, 300));
             case CANNOT_CALL -> outbound.accept(wire -> wire.block(true));
             case CANNOT_BE_CALLED -> inbound.accept(wire -> wire.block(true));
@@ -87,9 +94,14 @@ final class LastingFaults {
         }
     }
 
+    boolean hasThinLink(Node node) {
+        return thin.contains(node);
+    }
+
     /** Heals these nodes and the links among them. A process that waits for a hung disk is restarted. */
     void heal(List<Node> nodes) {
         note("healed " + nodes);
+        nodes.forEach(thin::remove);
         for (Node node : nodes) {
             if (node.isUp() && node.disk.hangsMs() > 0) {
                 node.kill();

@@ -15,6 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A majority that can work commits. After random faults, a random majority and the links within it are healed, and every other fault
  * stays for good. The idea is that of TigerBeetle's liveness mode ("Simulation Testing For Liveness", 2023).
+ *
+ * <p>A primary behind a thin link does make progress, and is replaced only once the random load has proved too much for that link. So it
+ * gets twice the time to commit, and its one replacement may come late.
  */
 @Tag("slow")
 class LivenessTest {
@@ -41,15 +44,18 @@ class LivenessTest {
             faults.heal(majority);
             clients.callOnly(majority);
 
-            long settledMs = paced.run.time.nowMs() + COMMIT_MS + SETTLE_MS;
-            keepCommitting(paced, clients, faults, settledMs);
-            Node primary = newestPrimary(paced).orElseThrow();
-            long epoch = primary.identity().epoch();
-            keepCommitting(paced, clients, faults, settledMs + 2 * COMMIT_MS);
-            assertThat(newestPrimary(paced).map(node -> node.identity().epoch()))
+            keepCommitting(paced, clients, faults, COMMIT_MS + SETTLE_MS);
+            boolean mayStillGo = isLedOverThinLink(paced, faults);
+            Optional<Long> epoch = epoch(paced);
+            keepCommitting(paced, clients, faults, 2 * COMMIT_MS);
+            if (mayStillGo && !epoch(paced).equals(epoch)) {
+                epoch = epoch(paced);
+                keepCommitting(paced, clients, faults, SETTLE_MS);
+            }
+            assertThat(epoch(paced))
                     .as(() -> "the epoch of the primary, after " + faults + paced.describe())
-                    .contains(epoch);
-            clients.assertNothingLostAt(primary);
+                    .isEqualTo(epoch);
+            clients.assertNothingLostAt(newestPrimary(paced).orElseThrow());
         });
     }
 
@@ -61,13 +67,24 @@ class LivenessTest {
         return nodes.subList(0, Quorum.majority(paced.nodes.size()));
     }
 
-    private static void keepCommitting(PacedCluster paced, SteadyClients clients, LastingFaults faults, long untilMs) {
+    private static void keepCommitting(PacedCluster paced, SteadyClients clients, LastingFaults faults, long forMs) {
+        long untilMs = paced.run.time.nowMs() + forMs;
         while (paced.run.time.nowMs() < untilMs) {
             long sinceMs = paced.run.time.nowMs();
-            assertThat(paced.run.time.runUntil(() -> clients.haveCommittedSince(sinceMs), COMMIT_MS))
-                    .as(() -> "commits within 15 s from " + sinceMs + " ms, after " + faults + paced.describe())
+            long limitMs = isLedOverThinLink(paced, faults) ? 2 * COMMIT_MS : COMMIT_MS;
+            assertThat(paced.run.time.runUntil(() -> clients.haveCommittedSince(sinceMs), limitMs))
+                    .as(() -> "commits within " + limitMs + " ms from " + sinceMs + " ms, after " + faults
+                            + paced.describe())
                     .isTrue();
         }
+    }
+
+    private static boolean isLedOverThinLink(PacedCluster paced, LastingFaults faults) {
+        return newestPrimary(paced).filter(faults::hasThinLink).isPresent();
+    }
+
+    private static Optional<Long> epoch(PacedCluster paced) {
+        return newestPrimary(paced).map(node -> node.identity().epoch());
     }
 
     private static Optional<Node> newestPrimary(PacedCluster paced) {

@@ -207,6 +207,20 @@ class StandstillTest {
     }
 
     @Test
+    void shouldReplaceAPrimaryWhoseQuorumNeedsAFullDisk() {
+        PacedCluster.forEachSeed(SEEDS, 5, paced -> {
+            Node primary = settled(paced);
+            List<Node> others = paced.others(primary);
+            others.get(3).disk.fill();
+
+            others.subList(0, 2)
+                    .forEach(node -> paced.cluster.wire(primary, node).block(true));
+
+            paced.awaitAppend(paced.awaitPrimary(others.subList(0, 3), 15_000), 1, 10);
+        });
+    }
+
+    @Test
     void shouldPauseAfterATransferThatHasFailed() {
         PacedCluster.forEachSeed(SEEDS, 3, paced -> {
             Node primary = settled(paced);

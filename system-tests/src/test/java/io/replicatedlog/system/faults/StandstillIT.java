@@ -210,6 +210,7 @@ class StandstillIT {
         assertNoElection(List.of(primary, remaining), PAST_A_STEP_DOWN);
         assertThat(Metrics.of(primary.admin()).value(STALLED)).isPositive();
         assertThat(status(primary, 1)).contains("The log commits nothing");
+        assertThat(primary.node().log()).contains("The log commits nothing");
         assertThat(large).isNotDone();
 
         inject(cluster::heal);

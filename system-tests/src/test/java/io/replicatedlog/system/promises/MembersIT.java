@@ -57,7 +57,8 @@ class MembersIT {
         assertThat(unreachable.problem()).isEqualTo("members-unchanged");
         Answer alias = add(any, cluster.secondary(1).url().replace("127.0.0.1", "localhost"));
         assertThat(alias.status()).as(alias.body()).isEqualTo(409);
-        assertThat(alias.json().getString("detail")).contains("already follows this primary");
+        assertThat(alias.json().getString("detail"))
+                .contains("are the same node", cluster.secondary(1).url());
         assertThat(remove(any, "http://127.0.0.1:9").status()).isEqualTo(404);
         assertThat(state(add(any, cluster.primary().url())))
                 .as("the primary is already a member")
