@@ -67,7 +67,7 @@ class UnreachablePrimaryIT {
         link(automatic.url()).hold(true);
         await().atMost(SOON).until(() -> manual.leads() || cluster.secondary(2).leads());
 
-        assertThat(automatic.log()).contains("A majority of the members cannot call this node");
+        assertThat(automatic.log()).contains("a majority of the members cannot call this node");
         LibertyNode next = cluster.awaitLeader();
         assertThat(next.client().append("second", 2).status()).isEqualTo(200);
         assertThat(next.client().messages()).containsExactly("first", "second");
