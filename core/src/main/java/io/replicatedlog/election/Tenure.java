@@ -142,8 +142,12 @@ final class Tenure {
                         false));
     }
 
+    /** The primary learns of other full disks sooner than the secondaries do. */
     private Optional<Verdict> ifFull() {
-        return successor(member -> !parts.hasRoom().getAsBoolean() && canLead(member))
+        long withRoom = peers.others().stream()
+                .filter(other -> peers.reports(other, NodeReport::isFit))
+                .count();
+        return successor(member -> !parts.hasRoom().getAsBoolean() && withRoom >= peers.majority() && canLead(member))
                 .map(to -> new Transfer(to, "its disk is full", false));
     }
 

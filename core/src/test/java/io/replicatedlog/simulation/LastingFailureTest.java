@@ -59,10 +59,15 @@ class LastingFailureTest {
                         "is built again from the log",
                         new Limits(150, 540_000, 16 * MINUTE_MS),
                         cluster -> cluster.secondary.streamIndex().setAlwaysDamaged(true)),
-                new Row("the primary's disk is full, under retention", "Retention cannot trim", cluster -> {
-                    cluster.primary.disk.files().needRoomToReplace();
-                    cluster.primary.disk.fill();
-                }),
+                new Row(
+                        "the disks of the primary and a secondary are full, under retention",
+                        "Retention cannot trim",
+                        cluster -> {
+                            cluster.primary.disk.files().needRoomToReplace();
+                            cluster.secondary.disk.fill();
+                            cluster.runFor(2_000); // otherwise the primary would hand over
+                            cluster.primary.disk.fill();
+                        }),
                 new Row(
                         "a secondary's disk is full, so it refuses entries",
                         "attempt 1 failed",

@@ -194,7 +194,7 @@ class StandstillTest {
         PacedCluster.forEachSeed(SEEDS, 3, paced -> {
             Node primary = settled(paced);
             paced.others(primary).subList(0, full - 1).forEach(node -> node.disk.fill());
-            paced.runFor(7_000);
+            paced.runFor(2_000);
 
             primary.disk.fill();
 
