@@ -105,10 +105,11 @@ class LastingFailureTest {
                             cluster.secondary.disk.failForces();
                             cluster.damage(cluster.secondary);
                         }),
+                // About 200 repairs of four lines each, and five more for each failure that a health poll happens to meet.
                 new Row(
                         "a disk damages each repaired file",
                         "is whole again",
-                        new Limits(1_200, 740_000, 11 * MINUTE_MS),
+                        new Limits(2_000, 740_000, 11 * MINUTE_MS),
                         cluster -> cluster.whileFailing(1_000, () -> cluster.damage(cluster.secondary))),
                 new Row("a secondary is down", "is UNHEALTHY", cluster -> cluster.secondary.kill()),
                 new Row(
