@@ -142,10 +142,10 @@ final class Tenure {
                         false));
     }
 
-    /** The primary learns of other full disks sooner than the secondaries do. */
+    /** The primary learns of other full disks sooner than the secondaries do. About a node that it does not reach, they know more. */
     private Optional<Verdict> ifFull() {
         long withRoom = peers.others().stream()
-                .filter(other -> peers.reports(other, NodeReport::isFit))
+                .filter(other -> !peers.reports(other, its -> its.has(Flag.FULL)))
                 .count();
         return successor(member -> !parts.hasRoom().getAsBoolean() && withRoom >= peers.majority() && canLead(member))
                 .map(to -> new Transfer(to, "its disk is full", false));

@@ -105,7 +105,7 @@ class LastingFailureTest {
                             cluster.secondary.disk.failForces();
                             cluster.damage(cluster.secondary);
                         }),
-                // About 200 repairs of four lines each, and five more for each failure that a health poll happens to meet.
+                // About 200 repairs of four lines, and five more for each failure that a health poll meets.
                 new Row(
                         "a disk damages each repaired file",
                         "is whole again",

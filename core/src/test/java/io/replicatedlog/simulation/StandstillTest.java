@@ -221,6 +221,20 @@ class StandstillTest {
     }
 
     @Test
+    void shouldHandOverToAMajorityWithRoomOfWhichItReachesOnlyOneNode() {
+        PacedCluster.forEachSeed(SEEDS, 3, paced -> {
+            Node primary = settled(paced);
+            paced.cluster.wire(primary, paced.others(primary).get(0)).block(true);
+            paced.cluster.wire(paced.others(primary).get(0), primary).block(true);
+            paced.runFor(6_000);
+
+            primary.disk.fill();
+
+            paced.awaitAppend(paced.awaitPrimary(paced.others(primary), 6_000), 1, 10);
+        });
+    }
+
+    @Test
     void shouldPauseAfterATransferThatHasFailed() {
         PacedCluster.forEachSeed(SEEDS, 3, paced -> {
             Node primary = settled(paced);
