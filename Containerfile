@@ -61,7 +61,8 @@ RUN java -XX:+UseSerialGC -cp /opt/replicated-log io.replicatedlog.cli.node.Cach
 
 # What runs is what was built: files are not watched.
 # Liberty sometimes fails to cancel its startup check, which by default then runs ten times a second for ever.
-ENV UPDATE_TRIGGER=disabled WLP_OUTPUT_DIR=/opt/ol/wlp/output LOG_DIR=/logs REPLICATEDLOG_DATA_DIRECTORY=/data \
+# No published port reaches loopback, so a node needs CLIENT_AUTHENTICATION, and says so.
+ENV HTTP_HOST=* UPDATE_TRIGGER=disabled WLP_OUTPUT_DIR=/opt/ol/wlp/output LOG_DIR=/logs REPLICATEDLOG_DATA_DIRECTORY=/data \
     MP_HEALTH_CHECK_INTERVAL=3s MP_HEALTH_STARTUP_CHECK_INTERVAL=2s REPLICATEDLOG_DEV_HOST=0.0.0.0
 VOLUME /data
 EXPOSE 8080 8443

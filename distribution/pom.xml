@@ -301,17 +301,5 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Dev mode has no authentication. Only its server gets this variable; the packaged one listens on all interfaces. -->
-    <profile>
-      <id>dev-mode-on-loopback</id>
-      <activation>
-        <property>
-          <name>!env.HTTP_HOST</name>
-        </property>
-      </activation>
-      <properties>
-        <liberty.var.HTTP_HOST>127.0.0.1</liberty.var.HTTP_HOST>
-      </properties>
-    </profile>
   </profiles>
 </project>

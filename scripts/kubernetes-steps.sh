@@ -298,6 +298,7 @@ begin_with() {
   mkdir -p "kube/overlays/lab-$1"
   cat >"kube/overlays/lab-$1/kustomization.yaml" <<END
 resources: [../$1]
+$(sed -n 's/^# components:/components:/p' "kube/overlays/$1/kustomization.yaml")
 images: [{name: replicated-log, newName: localhost/replicated-log-lab, newTag: first}]
 patches:
   - target: {kind: StatefulSet}

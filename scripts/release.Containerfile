@@ -10,7 +10,7 @@ RUN printf '#!/bin/sh\nexec java -jar /opt/replicated-log.jar "$@"\n' >/usr/loca
     mkdir /data && chown 1001:0 /data && chmod g=u /data
 
 USER 1001
-ENV REPLICATEDLOG_DATA_DIRECTORY=/data REPLICATEDLOG_DEV_HOST=0.0.0.0
+ENV HTTP_HOST=* REPLICATEDLOG_DATA_DIRECTORY=/data REPLICATEDLOG_DEV_HOST=0.0.0.0
 VOLUME /data
 EXPOSE 8080 8443
 CMD ["replicated-log"]

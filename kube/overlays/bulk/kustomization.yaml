@@ -7,6 +7,9 @@ namespace: replicated-log-bulk
 resources:
   - ../../base
 
+# The nodes start only once CLIENT_AUTHENTICATION is set. To run them without tokens:
+# components: [../../components/trusted-network]
+
 configMapGenerator:
   - name: replicated-log
     behavior: merge

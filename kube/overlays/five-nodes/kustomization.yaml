@@ -6,6 +6,9 @@ kind: Kustomization
 resources:
   - ../../base
 
+# The nodes start only once CLIENT_AUTHENTICATION is set. To run them without tokens:
+# components: [../../components/trusted-network]
+
 replicas:
   - name: replicated-log
     count: 5

@@ -1,9 +1,12 @@
-# To try it on kind, minikube or k3s: little of everything, and a secret that everybody knows.
+# To try it on kind, minikube or k3s: little of everything, no tokens, and a secret that everybody knows.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
 resources:
   - ../../base
+
+components:
+  - ../../components/trusted-network
 
 secretGenerator:
   - name: replicated-log-cluster

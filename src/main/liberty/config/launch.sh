@@ -6,9 +6,12 @@ export COMMAND_DIRECTORY="$PWD"
 [ -n "${REPLICATEDLOG_DATA_DIRECTORY-}" ] || unset REPLICATEDLOG_DATA_DIRECTORY
 
 # An empty variable means the default, but it would override the one in server.xml.
-for setting in HTTP_MAX_CONNECTIONS LOG_FORMAT LOG_LEVEL LOG_TRACE ACCESS_LOG; do
+for setting in HTTP_HOST HTTP_PORT HTTP_MAX_CONNECTIONS LOG_FORMAT LOG_LEVEL LOG_TRACE ACCESS_LOG; do
   eval "[ -n \"\${$setting-}\" ] || unset $setting"
 done
+
+# Other machines can connect only once an operator has decided how clients authenticate.
+[ -z "${CLIENT_AUTHENTICATION-}" ] || export HTTP_HOST="${HTTP_HOST-*}"
 
 # The server's script finds the version of Java beside its program, which fails if that is a wrapper, as on macOS.
 if [ -z "${JAVA_HOME-}${JRE_HOME-}" ]; then
@@ -107,7 +110,7 @@ fi
 descriptors=$(ulimit -H -n) # Java raises its soft limit to this one
 case $descriptors in '' | *[!0-9]*) descriptors=10240 ;; esac # Java's own maximum on macOS
 SAFE_CONNECTIONS=$(((descriptors - 1024 - descriptors / 8) / 2))
-[ "${TLS-}" != on ] || [ "${HTTP_PORT-}" = -1 ] || SAFE_CONNECTIONS=$((SAFE_CONNECTIONS / 2))
+[ "${TLS-}" != on ] || [ "${HTTP_PORT:--1}" = -1 ] || SAFE_CONNECTIONS=$((SAFE_CONNECTIONS / 2))
 export SAFE_CONNECTIONS=$((SAFE_CONNECTIONS < 64 ? 64 : SAFE_CONNECTIONS))
 [ -n "${HTTP_MAX_CONNECTIONS-}" ] || export HAS_DEFAULT_CONNECTIONS=true
 # The application reports a value that is not a number, or is above its maximum.

@@ -20,8 +20,8 @@
     <feature>transportSecurity-1.0</feature>
   </featureManager>
 
-  <!-- An environment variable of the same name wins over each default. -->
-  <variable name="HTTP_HOST" defaultValue="*"/>
+  <!-- An environment variable of the same name wins over each default. launch.sh and tls-on.xml change the first two. -->
+  <variable name="HTTP_HOST" defaultValue="127.0.0.1"/>
   <variable name="HTTP_PORT" defaultValue="8080"/>
   <variable name="replicatedlog.data-directory" defaultValue="${server.output.dir}data"/>
 
@@ -35,7 +35,6 @@
   <!-- Every answer can be another one the next time, and some depend on what is accepted: no cache may keep them, unless an
        answer says so itself. What is removed: a header that the platform puts on error pages, its cookies, and the
        trace of an answer, which whoever wants to know begins. -->
-  <variable name="removed.headers" defaultValue="$WSEP,Set-Cookie,Access-Control-Allow-Credentials,io.openliberty.trace"/>
   <variable name="ACCESS_LOG" defaultValue="false"/>
   <httpAccessLogging id="accessLog" enabled="${ACCESS_LOG}" filePath="${server.output.dir}/logs/access.log"
                      logFormat="%{yyyy-MM-dd'T'HH:mm:ss.SSSZ}t %h &quot;%r&quot; %s %b %{R}W us" maxFileSize="20" maxFiles="5"/>
@@ -43,7 +42,7 @@
        stop the node. Clients fall back to HTTP/1.1. -->
   <httpEndpoint id="defaultHttpEndpoint" host="${HTTP_HOST}" httpPort="${HTTP_PORT}" protocolVersion="http/1.1"
                 accessLoggingRef="accessLog" onError="FAIL">
-    <headers setIfMissing="Cache-Control:no-store" add="Vary:Accept" remove="${list(removed.headers)}"/>
+    <headers setIfMissing="Cache-Control:no-store" add="Vary:Accept" remove="$WSEP,Set-Cookie,Access-Control-Allow-Credentials,io.openliberty.trace"/>
   </httpEndpoint>
   <!-- A client has 10 s for each 8 KiB, or chunk, of a body, and 75 s for its next request (clients close after 60 s). The application knows how large a body may
        be, and decompresses it: the platform takes one that breaks off for a whole one. -->
@@ -64,7 +63,7 @@
   <include location="${server.config.dir}/telemetry-${env.TELEMETRY}.xml" optional="true"/>
   <include location="${server.config.dir}/cors-${env.CORS}.xml" optional="true"/>
 
-  <!-- Numbers of the server and the Java process, open to whoever may ask for its health. Counting every request and every
+  <!-- Numbers of the server and the Java process; MetricsAccess decides who sees names. Counting every request and every
        session would cost time, and the application counts its own. -->
   <mpMetrics authentication="false"/>
   <monitor filter="JVM"/>

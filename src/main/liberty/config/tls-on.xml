@@ -2,6 +2,7 @@
 <server description="Included where the environment says TLS=on">
 
   <variable name="replicatedlog.tls" value="on"/>
+  <variable name="HTTP_PORT" defaultValue="-1"/>
 
   <!-- PKCS12 files. With PEM files, launch.sh sets the last three variables. -->
   <variable name="HTTPS_PORT" defaultValue="8443"/>

@@ -2317,6 +2317,9 @@ components:
           type: array
           items: { type: string }
           description: This node's expiry rules, each as STREAMS=AGE
+        rulesFiltered:
+          type: boolean
+          description: Present if all roles of the token are limited. Then protect and expire list only the rules that cover any of its streams
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string
@@ -2552,6 +2555,9 @@ components:
           type: array
           items: { type: string }
           description: This node's expiry rules, each as STREAMS=AGE
+        rulesFiltered:
+          type: boolean
+          description: Present if all roles of the token are limited. Then protect and expire list only the rules that cover any of its streams
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string

@@ -7,6 +7,7 @@ import { host, number } from './page.js';
  * @property {string} url
  * @property {string[]} [protect]
  * @property {string[]} [expire]
+ * @property {boolean} [rulesFiltered] protect and expire list only the rules for the streams of the token
  * @property {{ bytes?: number, ms?: number }} [retention]
  * @property {string} [keep]
  * @property {boolean} [createLog]
@@ -18,7 +19,7 @@ import { host, number } from './page.js';
  * @param {Rules} rules
  * @returns {string}
  */
-export function describeRules({ url, protect = [], expire = [], retention = {}, keep, createLog }) {
+export function describeRules({ url, protect = [], expire = [], rulesFiltered, retention = {}, keep, createLog }) {
   const limits = Object.entries(retention).map(([unit, limit]) => `${number.format(limit)} ${unit}`);
   const rules = [
     protect.length > 0 && `protects ${protect.join(', ')}`,
@@ -27,7 +28,7 @@ export function describeRules({ url, protect = [], expire = [], retention = {}, 
     keep && `keep ${keep}`,
     createLog === false && 'no new log',
   ].filter(Boolean);
-  return `Rules of ${host(url)}: ${rules.join(' · ') || 'none'}`;
+  return `Rules of ${host(url)}${rulesFiltered ? ' for your streams' : ''}: ${rules.join(' · ') || 'none'}`;
 }
 
 /**
@@ -39,7 +40,7 @@ export function describeRules({ url, protect = [], expire = [], retention = {}, 
  */
 export function missingGuards(node, other) {
   const own = guardsOf(node);
-  return guardsOf(other).filter((guard) => !own.includes(guard));
+  return guardsOf(other).filter((guard) => !own.includes(guard) && !(guard === 'protect' && node.rulesFiltered));
 }
 
 /**

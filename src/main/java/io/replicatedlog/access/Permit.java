@@ -1,8 +1,10 @@
 package io.replicatedlog.access;
 
 import io.replicatedlog.access.AccessRefusedException.Reason;
+import io.replicatedlog.settings.RoleSettings;
 import io.replicatedlog.syntax.StreamPattern;
 import io.replicatedlog.time.Clock;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -16,8 +18,10 @@ import java.util.function.Consumer;
 public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefusedException> report) {
 
     /** The permit of every request without client authentication. */
-    public static final Permit OPEN =
-            new Permit(new Caller("", Set.of(), Rights.ALL, "", Long.MAX_VALUE), Revocations.NONE, refusal -> {});
+    public static final Permit OPEN = new Permit(
+            new Caller("", Set.of(), RoleSettings.GROUPS, Rights.ALL, "", Long.MAX_VALUE),
+            Revocations.NONE,
+            refusal -> {});
 
     private static final long FOR_EVER_MS = TimeUnit.DAYS.toMillis(36_500);
 
@@ -30,7 +34,13 @@ public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefu
 
     public void require(boolean isAllowed, String role) {
         if (!isAllowed) {
-            throw refusal(Reason.MISSING_ROLE, "The token lacks the role " + role);
+            throw refusal(
+                    Reason.MISSING_ROLE,
+                    "The token lacks the role " + role
+                            + (RoleSettings.GROUPS.equals(caller.rolesClaim())
+                                    ? ""
+                                    : "; only its claim " + caller.rolesClaim()
+                                            + " counts (replicatedlog.roles-claim)"));
         }
     }
 
@@ -96,9 +106,17 @@ public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefu
     /**
      * The remaining validity of the token, which limits a wait for entries; at most a century.
      *
-     * @return 0 if the token has expired, which is tolerated for some minutes because clocks differ
+     * @throws AccessRefusedException if the token has expired. Other requests tolerate that for some minutes, because clocks differ, but a
+     *     client that may not wait would poll at full speed
      */
     public long leftMs() {
-        return Math.max(0, Math.min(FOR_EVER_MS, caller.expiresMs() - Clock.SYSTEM.wallClockMs()));
+        long leftMs = Math.min(FOR_EVER_MS, caller.expiresMs() - Clock.SYSTEM.wallClockMs());
+        if (leftMs <= 0) {
+            throw refusal(
+                    Reason.EXPIRED_TOKEN,
+                    "The token expired at " + Instant.ofEpochMilli(caller.expiresMs())
+                            + "; wait for entries with a new one");
+        }
+        return leftMs;
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.access;
 
+import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.syntax.StreamPattern;
 import java.util.ArrayList;
@@ -26,11 +27,18 @@ public final class Rights {
     static final String CONSUMER = "log-consumer";
     private static final Set<String> UNLIMITED = Set.of(READER, WRITER, BACKUP, ERASER, TRIMMER, ADMIN);
 
+    /** These streams of the log itself name the streams of every tenant. */
+    private static final List<String> OF_ALL_TENANTS = List.of(Erasure.STREAM, StreamName.TRIMS);
+
     /** The rights of every client without client authentication. */
     static final Rights ALL = new Rights(Set.of(ADMIN));
 
     private final Set<String> unlimited = new HashSet<>();
     private final StreamSet readable = new StreamSet();
+
+    /** Without prefixes such as {@code log*}, which cover the {@link #OF_ALL_TENANTS} only by accident. */
+    private final StreamSet readableOnPurpose = new StreamSet();
+
     private final StreamSet writable = new StreamSet();
     private final StreamSet erasable = new StreamSet();
     private final List<String> malformed = new ArrayList<>();
@@ -55,7 +63,12 @@ public final class Rights {
             return false;
         }
         switch (parts[0]) {
-            case READER -> readable.add(streams);
+            case READER -> {
+                readable.add(streams);
+                if (streams.start().isEmpty() || streams.start().startsWith("log:")) {
+                    readableOnPurpose.add(streams);
+                }
+            }
             case WRITER -> writable.add(streams);
             case ERASER -> erasable.add(streams);
             case CONSUMER ->
@@ -102,7 +115,7 @@ public final class Rights {
     }
 
     public boolean reads(String stream) {
-        return has(READER) || readable.has(stream);
+        return has(READER) || (OF_ALL_TENANTS.contains(stream) ? readableOnPurpose : readable).has(stream);
     }
 
     public boolean readsAll(StreamPattern streams) {
@@ -118,9 +131,24 @@ public final class Rights {
         return reads(stream) || writes(stream);
     }
 
+    /** Returns whether all roles name their streams, as those of a tenant do. */
+    public boolean isLimited() {
+        return unlimited.isEmpty();
+    }
+
+    /** Returns whether the token may learn of a rule for these streams. A rule can name another tenant. */
+    public boolean seesRule(StreamPattern streams) {
+        return !isLimited() || readable.overlaps(streams) || writable.overlaps(streams) || erasable.overlaps(streams);
+    }
+
     /** The start of some names with this prefix that the token may not read; empty if it may read them all. */
     public Optional<String> unreadable(String prefix) {
-        return has(READER) ? Optional.empty() : readable.uncovered(prefix);
+        return has(READER)
+                ? Optional.empty()
+                : readable.uncovered(prefix)
+                        .or(() -> OF_ALL_TENANTS.stream()
+                                .filter(own -> own.startsWith(prefix) && !reads(own))
+                                .findFirst());
     }
 
     /** The names and prefixes among which all readable streams are, in the order of their text. */

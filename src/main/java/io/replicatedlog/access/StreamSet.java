@@ -47,6 +47,10 @@ final class StreamSet {
         return pattern.isPrefix() ? hasPrefixOf(pattern.start()) : has(pattern.start());
     }
 
+    boolean overlaps(StreamPattern pattern) {
+        return patterns().stream().anyMatch(pattern::overlaps);
+    }
+
     /** The start of some names with this prefix that are not in this set; empty if all are. */
     Optional<String> uncovered(String prefix) {
         return Stream.concat(

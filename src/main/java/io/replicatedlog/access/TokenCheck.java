@@ -163,7 +163,8 @@ public final class TokenCheck {
                 json.get("nbf") == null ? 0 : timeMs(json, "nbf"), json.get("iat") == null ? 0 : timeMs(json, "iat"));
         KeySet signer = checkSignature(signed);
         Set<String> named = claims.roles();
-        Caller caller = new Caller(name, named, new Rights(named), TokenId.of(signed.getPayload()), untilMs);
+        Caller caller =
+                new Caller(name, named, roles.claim(), new Rights(named), TokenId.of(signed.getPayload()), untilMs);
         caller.rights().malformed().forEach(role -> logOnce(role, name));
         return new Verified(caller, fromMs, untilMs, EndingTokens.remindFromMs(fromMs, untilMs), signer);
     }

@@ -32,8 +32,9 @@ record TokenClaims(Function<String, Object> claims, RoleSettings settings) {
 
     /** A group may have a slash in front, as Keycloak writes the path of a group at the top. */
     Set<String> roles() {
-        Stream<String> named = Stream.concat(
-                        texts("groups"), settings.claim().stream().flatMap(this::rolesIn))
+        Stream<String> named = (RoleSettings.GROUPS.equals(settings.claim())
+                        ? texts(settings.claim())
+                        : rolesIn(settings.claim()))
                 .map(role -> role.startsWith("/") ? role.substring(1) : role);
         Stream<String> granted = text(claims.apply("sub")).stream()
                 .flatMap(subject -> settings.bySubject().getOrDefault(subject, Set.of()).stream());

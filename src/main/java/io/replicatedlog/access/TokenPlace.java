@@ -10,24 +10,32 @@ import java.util.function.Function;
 /**
  * Where requests carry their token.
  *
- * @param cookie the name of the cookie with the token; empty if the token is in {@code Authorization}
+ * @param cookie the name of a cookie that may hold the token, in place of {@code Authorization}
  */
 public record TokenPlace(Optional<String> cookie) {
 
     private static final String SCHEME = "Bearer";
 
-    /**
-     * @param cookies returns the value of a cookie by its name
-     * @throws AccessRefusedException if the request has no token in this place
-     */
+    /** @throws AccessRefusedException if {@link #find} finds no token */
     public String token(Optional<String> authorization, Function<String, Optional<String>> cookies) {
-        Optional<String> token =
-                cookie.isPresent() ? cookies.apply(cookie.get()) : authorization.map(TokenPlace::withoutScheme);
-        return token.filter(text -> !text.isEmpty())
+        return find(authorization, cookies)
                 .orElseThrow(() -> new AccessRefusedException(
                         Reason.MISSING_TOKEN,
-                        "Send a valid token: "
-                                + cookie.map(name -> "Cookie: " + name + "=…").orElse("Authorization: Bearer …")));
+                        "Send a valid token: Authorization: Bearer …"
+                                + cookie.map(name -> ", or Cookie: " + name + "=…")
+                                        .orElse("")));
+    }
+
+    /**
+     * A bearer token wins, because a program has chosen it. The cookie comes before other credentials, which a browser may add for a proxy.
+     *
+     * @param cookies returns the value of a cookie by its name
+     */
+    public Optional<String> find(Optional<String> authorization, Function<String, Optional<String>> cookies) {
+        Optional<String> ofHeader = authorization.map(TokenPlace::withoutScheme).filter(text -> !text.isEmpty());
+        return ofHeader.filter(any -> authorization.get().regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
+                .or(() -> cookie.flatMap(cookies).filter(text -> !text.isEmpty()))
+                .or(() -> ofHeader);
     }
 
     /** A token alone counts too, and so does the password of Basic authentication. Empty for another scheme. */

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toUnmodifiableSet;
 import com.nimbusds.jose.JWSAlgorithm;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.Settings;
+import io.replicatedlog.syntax.OwnIssuer;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
@@ -22,6 +23,8 @@ public final class TokenSettings {
     private static final String KEY = "mp.jwt.verify.publickey";
     private static final String LOCATION = "mp.jwt.verify.publickey.location";
     private static final String ISSUER = "mp.jwt.verify.issuer";
+    private static final String AUDIENCES = "mp.jwt.verify.audiences";
+    private static final String ALL_AUDIENCES = "ALL_AUDIENCES";
     private static final String ALGORITHM = "mp.jwt.verify.publickey.algorithm";
     private static final String DECRYPTION = "mp.jwt.decrypt.key.location";
 
@@ -63,7 +66,7 @@ public final class TokenSettings {
     /** Empty if the keys are at a URL, which may become available later. */
     private final Optional<KeySet> keys;
 
-    /** @throws ConfigurationException if the node could accept no token */
+    /** @throws ConfigurationException if the node could accept no token, or those of other applications */
     public TokenSettings(Settings settings) {
         key = settings.get(KEY);
         place = settings.get(LOCATION).filter(any -> key.isEmpty()).map(text -> new KeyPlace(variable(LOCATION), text));
@@ -72,8 +75,15 @@ public final class TokenSettings {
         if (issuers.isEmpty()) {
             throw new ConfigurationException(variable(ISSUER), "", "the claim iss of the tokens");
         }
-        Set<String> named = list(settings, "mp.jwt.verify.audiences");
-        audiences = named.contains("ALL_AUDIENCES") ? Set.of() : named;
+        Set<String> named = list(settings, AUDIENCES);
+        if (named.isEmpty() && !issuers.equals(Set.of(OwnIssuer.NAME))) {
+            throw new ConfigurationException(
+                    variable(AUDIENCES),
+                    "",
+                    "the claim aud of this log's tokens, because the issuer's tokens for other applications would pass too; or "
+                            + ALL_AUDIENCES + " if the issuer serves only this log");
+        }
+        audiences = named.contains(ALL_AUDIENCES) ? Set.of() : named;
         algorithms = algorithms(list(settings, ALGORITHM));
         skewMs = 1_000 * seconds(settings, "mp.jwt.verify.clock.skew", DEFAULT_SKEW_S);
         maxAgeMs = 1_000 * seconds(settings, "mp.jwt.verify.token.age", 0);

@@ -44,11 +44,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.MetricID;
@@ -69,6 +73,8 @@ public class ClientAccess implements DynamicFeature {
     private static final long FIRST_FETCH_MS = 5_000;
     private static final String ENDING = "replicatedlog.token.remaining.seconds";
     private static final long ENDING_PERIOD_MS = 5_000;
+
+    private static final Rights NO_RIGHTS = new Rights(Set.of());
 
     /** The request property with the {@link Permit}. */
     private static final String PERMIT = Permit.class.getName();
@@ -170,7 +176,6 @@ public class ClientAccess implements DynamicFeature {
         public void filter(ContainerRequestContext request) {
             try {
                 Permit permit = access.identify(request);
-                permit.requireUnrevoked();
                 if (roles.stream().noneMatch(permit.rights()::has)) {
                     requireLimited(permit, request.getUriInfo());
                 }
@@ -209,23 +214,53 @@ public class ClientAccess implements DynamicFeature {
         }
     }
 
+    /**
+     * Finds the rights of a request that needs no token. An unusable token gives none, and is reported like any other, so that an expired
+     * one raises an alert instead of ending all monitoring. The function works on any thread of the server.
+     */
+    Function<HttpServletRequest, Rights> optionalRights() {
+        if (!config.access().clientAuthentication()) {
+            return request -> Permit.OPEN.rights();
+        }
+        return request -> {
+            Optional<String> token = place.find(
+                    Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION)),
+                    name -> Stream.ofNullable(request.getCookies())
+                            .flatMap(Stream::of)
+                            .filter(cookie -> name.equals(cookie.getName()))
+                            .map(cookie -> cookie.getValue())
+                            .findFirst());
+            try {
+                return token.map(text -> identify(request.getMethod() + " /metrics", () -> text)
+                                .rights())
+                        .orElse(NO_RIGHTS);
+            } catch (AccessRefusedException e) {
+                return NO_RIGHTS;
+            }
+        };
+    }
+
     private Permit identify(ContainerRequestContext request) {
-        // Copied, because a refusal may come later, on another thread.
-        String method = request.getMethod();
-        String path = request.getUriInfo().getPath(false);
-        Consumer<AccessRefusedException> report = refusal -> report(method + " /api" + path, refusal);
+        return identify(
+                request.getMethod() + " /api" + request.getUriInfo().getPath(false),
+                () -> place.token(
+                        Optional.ofNullable(request.getHeaderString(HttpHeaders.AUTHORIZATION)),
+                        name -> Optional.ofNullable(request.getCookies().get(name))
+                                .map(Cookie::getValue)));
+    }
+
+    /** @param request for the log; a refusal may come later, on another thread */
+    private Permit identify(String request, Supplier<String> token) {
+        Consumer<AccessRefusedException> report = refusal -> report(request, refusal);
+        Permit permit;
         try {
-            return new Permit(tokens.check(token(request), revocations), revocations, report);
+            permit = new Permit(tokens.check(token.get(), revocations), revocations, report);
         } catch (AccessRefusedException e) {
             report.accept(e);
             throw e;
         }
-    }
-
-    private String token(ContainerRequestContext request) {
-        return place.token(
-                Optional.ofNullable(request.getHeaderString(HttpHeaders.AUTHORIZATION)),
-                name -> Optional.ofNullable(request.getCookies().get(name)).map(Cookie::getValue));
+        permit.requireUnrevoked();
+        return permit;
     }
 
     /** Senders hide refusals, so the operator must see them here. A browser's first request has no token. */
@@ -233,7 +268,8 @@ public class ClientAccess implements DynamicFeature {
         refused.get(refusal.reason()).inc();
         if (refusal.reason() != Reason.MISSING_TOKEN && logged.isDue(refusal.reason())) {
             String whose = refusal.caller()
-                    .map(caller -> " of " + caller.name() + " " + LogText.of(new TreeSet<>(caller.roles()).toString()))
+                    .map(caller -> " of " + caller.name() + " " + LogText.of(new TreeSet<>(caller.roles()).toString())
+                            + " from " + caller.rolesClaim())
                     .orElse("");
             LOG.warning("Refused " + LogText.of(request) + whose + ", " + refusal.reason() + ": " + refusal.getMessage()
                     + " (logged once a minute; replicatedlog_refused_requests_total counts all)");

@@ -28,14 +28,11 @@ public class PlatformProblem extends HttpServlet {
         boolean isOfEvents = status == 400
                 && String.valueOf(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI))
                         .startsWith("/api/v1/ingest/");
-        response.setStatus(isOfEvents ? 422 : status);
-        response.setContentType(Problem.MEDIA_TYPE);
-        response.setCharacterEncoding("UTF-8");
         Problem problem =
                 status >= 500 && request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) instanceof Throwable failure
                         ? ProblemMapper.unexpected(failure)
                         : of(status);
-        response.getWriter().write(problem.withStatus(response.getStatus()).document());
+        problem.withStatus(isOfEvents ? 422 : status).writeTo(response);
     }
 
     private static ProblemType type(int status) {
@@ -57,7 +54,7 @@ public class PlatformProblem extends HttpServlet {
             case 400 ->
                 "A header, such as Content-Type, or the URL is malformed; /openapi/ui describes every valid request";
             case 401 -> "Send a valid token: Authorization: Bearer …";
-            case 403 -> "The token's groups do not permit this; use a token with the required role";
+            case 403 -> "The token's roles do not permit this; use a token with the required role";
             case 404 -> "No such path; /openapi/ui lists all of them";
             case 405 -> "Use one of the methods that the Allow header lists";
             case 415 ->

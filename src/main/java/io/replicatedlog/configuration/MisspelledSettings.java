@@ -1,75 +1,131 @@
 package io.replicatedlog.configuration;
 
+import io.replicatedlog.settings.ConfigurationException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Finds names that look like settings of a node, but are none. MicroProfile Config ignores them. */
+/** Finds names that look like settings of a node, but are none. MicroProfile Config would ignore them, and with them a protection. */
 final class MisspelledSettings {
 
     private static final String PREFIX = "REPLICATEDLOG_";
 
-    /** Settings of the Java client and the command line, and variables that Kubernetes adds for a service with this name. */
-    private static final String OTHERS =
-            "REPLICATEDLOG_(CLIENT_.*|URL|TOKEN(_FILE)?|CACERT|DEV_HOST|SERVICE_(HOST|PORT.*)|PORT(_.*)?)";
+    /** The settings that the server, its launcher or the check of tokens reads. */
+    private static final Set<String> OF_THE_SERVER = Set.of(
+            "HTTP_HOST",
+            "HTTPS_PORT",
+            "CORS_ALLOWED_ORIGINS",
+            "VARIABLE_SOURCE_DIRS",
+            "TLS_CERTIFICATE_FILE",
+            "TLS_KEY_FILE",
+            "TLS_AUTHORITIES_FILE",
+            "TLS_KEY_STORE",
+            "TLS_TRUST_STORE",
+            "TLS_KEY_STORE_PASSWORD",
+            "MP_JWT_VERIFY_PUBLICKEY",
+            "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
+            "MP_JWT_VERIFY_PUBLICKEY_ALGORITHM",
+            "MP_JWT_VERIFY_ISSUER",
+            "MP_JWT_VERIFY_AUDIENCES",
+            "MP_JWT_VERIFY_CLOCK_SKEW",
+            "MP_JWT_VERIFY_TOKEN_AGE",
+            "MP_JWT_TOKEN_HEADER",
+            "MP_JWT_TOKEN_COOKIE",
+            "MP_JWT_DECRYPT_KEY_LOCATION");
 
-    /** The number of wrong characters up to which two long names are taken for the same. */
+    /** The variables of the commands and of the libraries. */
+    private static final String OF_CLIENTS =
+            PREFIX + "((CLIENT|CONSUMER|INBOX|OUTBOX)_(?!AUTH).*|URL|TOKEN(_FILE)?|CACERT|DEV_HOST|JAR|TEST_URL)";
+
+    /** Kubernetes adds these for each service. */
+    private static final String OF_SERVICES = ".*_(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP|SCTP).*)";
+
+    /** So many characters may always be wrong. */
     private static final int MAX_TYPOS = 2;
 
-    /** A name that differs in more characters has another meaning. */
-    private static final int MAX_TYPOS_OF_A_SUGGESTION = 5;
-
+    /** Other programs have variables that resemble a shorter name without the prefix. */
     private static final int MIN_LONG = 12;
+
+    /** Words with so many equal letters at their start are taken for the same, such as "expire" and "expiration". */
+    private static final int STEM = 5;
 
     private MisspelledSettings() {}
 
     /**
      * @param given the names of all properties and environment variables
-     * @param known the names of all settings
-     * @return a warning for each misspelled name
+     * @param known the names of the settings that the node has read
+     * @return a warning for each name that has the prefix of the settings, but resembles none
+     * @throws ConfigurationException if a name is close to that of a setting
      */
-    static List<String> warnings(Iterable<String> given, Set<String> known) {
-        Map<String, String> settings = known.stream()
-                .collect(Collectors.toMap(MisspelledSettings::variable, name -> name, (one, same) -> one));
-        Map<String, String> unknown = new TreeMap<>();
-        for (String name : given) {
-            // Each environment variable is listed in two forms; capitals are first.
-            unknown.merge(variable(name), name, BinaryOperator.minBy(Comparator.naturalOrder()));
+    static List<String> check(Iterable<String> given, Set<String> known) {
+        Map<String, String> settings =
+                byVariable(Stream.concat(known.stream(), OF_THE_SERVER.stream()).toList());
+        Map<String, String> names = byVariable(given);
+        List<String> warnings = new ArrayList<>();
+        names.forEach((variable, name) -> {
+            if (settings.containsKey(variable) || isOfOthers(variable, names.keySet())) {
+                return;
+            }
+            Optional<String> meant = settings.keySet().stream()
+                    .filter(setting -> isClose(variable, setting))
+                    .min(Comparator.comparingInt(setting -> typos(bare(variable), bare(setting))));
+            if (meant.isPresent()) {
+                throw ConfigurationException.misspelled(
+                        name, name.equals(variable) ? meant.get() : settings.get(meant.get()));
+            }
+            if (variable.startsWith(PREFIX)) {
+                warnings.add("Unknown setting " + name + " has no effect");
+            }
+        });
+        return warnings;
+    }
+
+    /** Each name by its form as an environment variable. MicroProfile Config lists a variable in two forms; capitals are first. */
+    private static Map<String, String> byVariable(Iterable<String> names) {
+        Map<String, String> variables = new TreeMap<>();
+        for (String name : names) {
+            variables.merge(
+                    name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"),
+                    name,
+                    BinaryOperator.minBy(Comparator.naturalOrder()));
         }
-        unknown.keySet().removeIf(name -> settings.containsKey(name) || !isMeantForUs(name, settings.keySet()));
-        return unknown.entrySet().stream()
-                .map(name -> warning(name.getKey(), name.getValue(), settings))
-                .toList();
+        return variables;
     }
 
-    private static boolean isMeantForUs(String name, Set<String> settings) {
-        return !name.matches(OTHERS)
-                && (name.startsWith(PREFIX) || settings.stream().anyMatch(setting -> isTypo(name, setting)));
+    private static boolean isOfOthers(String variable, Set<String> all) {
+        return variable.matches(OF_CLIENTS)
+                || variable.matches(OF_SERVICES)
+                || variable.endsWith("_PORT") && all.contains(variable.replaceFirst("_PORT$", "_SERVICE_HOST"));
     }
 
-    /** The form of a name as an environment variable. */
-    private static String variable(String name) {
-        return name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+    private static boolean isClose(String variable, String setting) {
+        if (setting.length() >= MIN_LONG
+                && Math.abs(variable.length() - setting.length()) <= MAX_TYPOS
+                && !variable.startsWith(PREFIX)
+                && typos(variable, setting) <= MAX_TYPOS) {
+            return true;
+        }
+        String given = bare(variable);
+        String real = bare(setting);
+        if (given.equals(variable)) {
+            return false;
+        }
+        return given.equals(real)
+                || setting.startsWith(PREFIX)
+                        && (given.startsWith(real.substring(0, Math.min(STEM, real.length())))
+                                || typos(given, real) <= Math.max(MAX_TYPOS, real.length() / 3));
     }
 
-    private static boolean isTypo(String name, String setting) {
-        return setting.length() >= MIN_LONG
-                && Math.abs(name.length() - setting.length()) <= MAX_TYPOS
-                && typos(name, setting) <= MAX_TYPOS;
-    }
-
-    private static String warning(String variable, String name, Map<String, String> settings) {
-        String nearest = settings.keySet().stream()
-                .min(Comparator.comparingInt(setting -> typos(variable, setting)))
-                .orElseThrow();
-        String suggested = name.equals(variable) ? nearest : settings.get(nearest);
-        return "Unknown setting " + name + " has no effect"
-                + (typos(variable, nearest) <= MAX_TYPOS_OF_A_SUGGESTION ? "; did you mean " + suggested + "?" : "");
+    /** Without the prefix, also if that is written as the command's name. */
+    private static String bare(String variable) {
+        return variable.replaceFirst("^REPLICATED_?LOG_", "");
     }
 
     /** The Levenshtein distance: the number of characters to insert, delete or replace. */

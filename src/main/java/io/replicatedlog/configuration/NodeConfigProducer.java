@@ -31,7 +31,7 @@ public class NodeConfigProducer {
                 NodeConfigProducer::isThere);
         NodeConfig read = reader.read();
         changedSettings = reader.changedSettings();
-        MisspelledSettings.warnings(config.getPropertyNames(), reader.names()).forEach(LOG::warning);
+        MisspelledSettings.check(config.getPropertyNames(), reader.names()).forEach(LOG::warning);
         read.storage().erase().rules().warnings().forEach(LOG::warning);
         return read;
     }

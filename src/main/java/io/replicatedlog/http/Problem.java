@@ -5,8 +5,10 @@ import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonReaderFactory;
 import jakarta.json.spi.JsonProvider;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
+import java.io.IOException;
 import java.io.StringReader;
 import java.util.HashMap;
 import java.util.Locale;
@@ -108,6 +110,13 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     private Problem withMembers(JsonObject newMembers) {
         return new Problem(type, status, detail, appended, newMembers);
+    }
+
+    public void writeTo(HttpServletResponse response) throws IOException {
+        response.setStatus(status);
+        response.setContentType(MEDIA_TYPE);
+        response.setCharacterEncoding("UTF-8");
+        response.getWriter().write(document());
     }
 
     public Response response() {

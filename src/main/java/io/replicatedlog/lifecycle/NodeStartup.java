@@ -4,6 +4,7 @@ import static jakarta.interceptor.Interceptor.Priority.LIBRARY_BEFORE;
 import static java.util.logging.Level.SEVERE;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.configuration.Loopback;
 import io.replicatedlog.configuration.NodeConfigProducer;
 import io.replicatedlog.configuration.ServerSettings;
 import io.replicatedlog.dns.MemberLookups;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
 /** Starts this node, or stops the server if the configuration is wrong. */
@@ -90,7 +92,9 @@ public class NodeStartup {
 
     private void start(NodeConfig config) {
         LOG.info("Node starts: Replicated Log " + ProductVersion.TEXT + " with " + producer.changedSettings());
-        if (!config.isAlone() && config.access().clusterSecret().isEmpty()) {
+        if (config.access().isLocalOnly()) {
+            LOG.info("Only this machine can connect. To serve others, " + Loopback.REMEDY);
+        } else if (!config.isAlone() && config.access().clusterSecret().isEmpty()) {
             LOG.warning("Calls between nodes are open to everybody: set replicatedlog.cluster-secret on every node");
         }
         if (config.access().tls() && !NodeUrl.isHttps(config.url())) {
@@ -108,6 +112,18 @@ public class NodeStartup {
             BrokenClasses.whenFound(NodeStartup::exit);
         }
         ReplicatedLogNode assembled = node.get();
+        // A node with APP_MODE=SECONDARY knows its cluster only from its data. The only member of a log may change its
+        // URL.
+        assembled
+                .storage()
+                .identity()
+                .load()
+                .members()
+                .map(stored -> Stream.concat(stored.list().stream(), stored.learners().keySet().stream())
+                        .map(Member::url)
+                        .toList())
+                .filter(urls -> urls.size() > 1)
+                .ifPresent(urls -> Loopback.check(config, "A stored member's URL", urls));
         lookups.start(() -> otherMembers(assembled, config));
         replication.start();
         stop.register();

@@ -3,6 +3,7 @@ package io.replicatedlog.lifecycle;
 import io.replicatedlog.access.Revocations;
 import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.configuration.AccessFiles;
+import io.replicatedlog.configuration.Loopback;
 import io.replicatedlog.configuration.Ports;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.NodeConfig;
@@ -25,6 +26,7 @@ public final class StartChecks {
     public static NodeConfig checked(Settings settings, Supplier<NodeConfig> reader) {
         AccessFiles.checkVariables(settings);
         NodeConfig config = reader.get();
+        Loopback.check(settings, config);
         if (config.access().clientAuthentication()) {
             TokenSettings.check(settings);
             config.access().revokedFile().ifPresent(Revocations::read);

@@ -91,8 +91,19 @@ class PermitTest {
         assertThat(permit("a", Rights.READER, nowMs + 3_600_000, Revocations.NONE)
                         .leftMs())
                 .isBetween(1L, 3_600_000L);
-        assertThat(permit("a", Rights.READER, nowMs - 1, Revocations.NONE).leftMs())
-                .isZero();
+        assertThatThrownBy(permit("a", Rights.READER, nowMs - 1, Revocations.NONE)::leftMs)
+                .hasMessageStartingWith("The token expired");
+        assertThat(reported)
+                .extracting(AccessRefusedException::reason)
+                .containsExactly(AccessRefusedException.Reason.EXPIRED_TOKEN);
+    }
+
+    @Test
+    void shouldNameAnotherClaimOfRolesThanTheDefault() {
+        Caller caller = new Caller("a", Set.of(), "realm_access.roles", new Rights(Set.of()), "id", 0);
+
+        assertThatThrownBy(() -> new Permit(caller, Revocations.NONE, reported::add).requireRead("s"))
+                .hasMessageContainingAll("log-reader:s", "only its claim realm_access.roles counts");
     }
 
     private String key(String name, String role, String key) {
@@ -101,6 +112,7 @@ class PermitTest {
 
     private Permit permit(String name, String role, long expiresMs, Revocations revocations) {
         Set<String> roles = Set.of(role);
-        return new Permit(new Caller(name, roles, new Rights(roles), "id", expiresMs), revocations, reported::add);
+        return new Permit(
+                new Caller(name, roles, "groups", new Rights(roles), "id", expiresMs), revocations, reported::add);
     }
 }

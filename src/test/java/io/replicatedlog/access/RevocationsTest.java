@@ -103,6 +103,6 @@ class RevocationsTest {
     }
 
     private static Caller caller(String name, String id) {
-        return new Caller(name, Set.of(), Rights.ALL, id, 0);
+        return new Caller(name, Set.of(), "groups", Rights.ALL, id, 0);
     }
 }

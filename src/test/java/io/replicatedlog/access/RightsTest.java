@@ -37,6 +37,10 @@ class RightsTest {
             log-consumer:billing                   | consumer:billing2 | false | false
             log-consumer:billing                   | billing           | false | false
             log-consumer:*                         | order-17          | false | false
+            log-reader:log*                        | log:erasures      | false | false
+            log-reader:log*                        | login-7           | true  | false
+            log-reader:l* log-reader:log:*         | log:erasures      | true  | false
+            log-reader:*                           | log:trims         | true  | false
             log-backup                             | order-17          | false | false
             log-reader                             | ''                | true  | false
             log-writer                             | consumer:billing  | false | true
@@ -57,6 +61,8 @@ class RightsTest {
             log-reader:order-*                                       | order     | order
             log-reader:order-*                                       | ''        | ''
             log-reader:order-17                                      | order-17  | order-17
+            log-reader:log*                                          | log       | log:erasures
+            log-reader:log*                                          | login     |
             log-reader:c*                                            | cu        |
             log-reader:c*                                            | c         | consumer:
             log-reader:* log-reader:consumer:*                       | ''        | failed:

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens against an issuer that rotates its keys, fails and hangs, in virtual time. The present is second 1,000,000. */
 class TokenCheckTest {
@@ -66,8 +67,13 @@ class TokenCheckTest {
     private static RSAKey second;
 
     private final ManualTime time = new ManualTime();
-    private final Map<String, String> settings = new HashMap<>(
-            Map.of("mp.jwt.verify.issuer", "me", "mp.jwt.verify.publickey.location", "https://issuer.example/keys"));
+    private final Map<String, String> settings = new HashMap<>(Map.of(
+            "mp.jwt.verify.issuer",
+            "me",
+            "mp.jwt.verify.audiences",
+            "ALL_AUDIENCES",
+            "mp.jwt.verify.publickey.location",
+            "https://issuer.example/keys"));
 
     private CompletionStage<String> answer;
     private int fetches;
@@ -571,6 +577,17 @@ class TokenCheckTest {
                 .hasMessageStartingWith(variable + " is");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"https://login.example", "ALL_ISSUERS", "replicated-log,me"})
+    void shouldRequireAnAudienceOfEveryIssuerButThatOfInit(String issuers) {
+        settings.put("mp.jwt.verify.audiences", " ,");
+        settings.put("mp.jwt.verify.issuer", "replicated-log");
+        assertThat(read().audiences).isEmpty();
+
+        settings.put("mp.jwt.verify.issuer", issuers);
+        assertThatThrownBy(this::read).hasMessageContainingAll("MP_JWT_VERIFY_AUDIENCES is", "ALL_AUDIENCES if");
+    }
+
     private void publish(RSAKey... keys) {
         answer = CompletableFuture.completedFuture(new JWKSet(List.of(keys)).toString());
     }
@@ -591,13 +608,13 @@ class TokenCheckTest {
                 time);
         keys.start();
         time.advance(0);
-        tokens = new TokenCheck(read(), RoleSettings.NONE, keys, time);
+        tokens = new TokenCheck(read(), RoleSettings.DEFAULT, keys, time);
     }
 
     private TokenCheck withoutUrl(Map<String, String> given) {
         settings.keySet().removeIf(name -> name.contains("publickey"));
         settings.putAll(given);
-        return new TokenCheck(read(), RoleSettings.NONE, () -> null, time, time);
+        return new TokenCheck(read(), RoleSettings.DEFAULT, () -> null, time, time);
     }
 
     private void assertRefused(String token, Reason reason) {

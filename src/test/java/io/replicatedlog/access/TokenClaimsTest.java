@@ -27,7 +27,9 @@ class TokenClaimsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {"groups":["log-writer"]}                 | roles               | true
+            {"groups":["log-writer"]}                 | roles               | false
+            {"groups":["log-writer"]}                 | groups              | true
+            {"groups":["log-admin"],"a":"log-writer"} | a                   | true
             {"groups":["/log-writer"]}                |                     | true
             {"groups":["/team/log-writer"]}           |                     | false
             {"roles":["log-writer"]}                  |                     | false
@@ -55,6 +57,8 @@ class TokenClaimsTest {
     private static TokenClaims claims(String token, String claim) throws ParseException {
         return new TokenClaims(
                 JSONObjectUtils.parse(token)::get,
-                new RoleSettings(Optional.ofNullable(claim), Map.of("orders", Set.of(Rights.WRITER))));
+                new RoleSettings(
+                        Optional.ofNullable(claim).orElse(RoleSettings.GROUPS),
+                        Map.of("orders", Set.of(Rights.WRITER))));
     }
 }

@@ -27,14 +27,21 @@ class TokenPlaceTest {
                           |       |                            |
             Authorization | jwt   | Bearer abc                 | abc
             Authorization | jwt   |                            |
-            Cookie        |       | Bearer abc                 | default-cookie
+            Cookie        |       | Bearer abc                 | abc
+            Cookie        |       | Basic dXNlcjpuYW1lOmFiYw== | default-cookie
+            Cookie        |       | Bearer                     | default-cookie
             cookie        | jwt   |                            | named-cookie
-            Cookie        | other | Bearer abc                 |
+            Cookie        | other | Bearer abc                 | abc
+            Cookie        | other | Basic dXNlcjpuYW1lOmFiYw== | abc
+            Cookie        | other |                            |
             """)
-    void shouldTakeTheTokenOnlyFromTheConfiguredPlace(
+    void shouldTakeTheTokenFromTheHeaderOrTheConfiguredCookie(
             String header, String cookie, String authorization, String token) {
         Map<String, String> settings = new HashMap<>(Map.of(
-                "mp.jwt.verify.issuer", "me", "mp.jwt.verify.publickey.location", "https://issuer.example/keys"));
+                "mp.jwt.verify.issuer",
+                "replicated-log",
+                "mp.jwt.verify.publickey.location",
+                "https://issuer.example/keys"));
         settings.put("mp.jwt.token.header", header);
         settings.put("mp.jwt.token.cookie", cookie);
         TokenPlace place = new TokenSettings(name -> Optional.ofNullable(settings.get(name))).tokenPlace();

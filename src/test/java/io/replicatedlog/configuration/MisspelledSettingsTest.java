@@ -1,11 +1,20 @@
 package io.replicatedlog.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.NodeConfigReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,18 +28,34 @@ class MisspelledSettingsTest {
         "replicatedlog.retention-byte, replicatedlog.retention-bytes",
         "REPLICATEDLOG_MAX_MESSAGE_SIZE, REPLICATEDLOG_MAX_MESSAGE_BYTES",
         "HEALTHCHECK_PERIOD_MILLISECONDS, HEALTHCHECK_PERIOD_MILLISECOND",
+        "REPLICATEDLOG_PROTECTED, REPLICATEDLOG_PROTECT",
+        "REPLICATEDLOG_PROTECTED_STREAMS, REPLICATEDLOG_PROTECT",
+        "REPLICATED_LOG_PROTECT, REPLICATEDLOG_PROTECT",
+        "REPLICATDLOG_PROTECT, REPLICATEDLOG_PROTECT",
+        "REPLICATEDLOG_KEPE, REPLICATEDLOG_KEEP",
+        "REPLICATEDLOG_KEEP_FOR, REPLICATEDLOG_KEEP",
+        "REPLICATEDLOG_EXPIRATION, REPLICATEDLOG_EXPIRE",
+        "REPLICATEDLOG_CLIENT_AUTHENTICATION, CLIENT_AUTHENTICATION",
+        "REPLICATEDLOG_HTTP_PORT, HTTP_PORT",
+        "CLIENT_AUTHENTIFICATION, CLIENT_AUTHENTICATION",
+        "MP_JWT_VERIFY_AUDIENCE, MP_JWT_VERIFY_AUDIENCES",
         "SECONDARY_URL, SECONDARY_URLS"
     })
-    void shouldSuggestTheNearestName(String given, String suggested) {
-        assertThat(warnings(given))
-                .containsExactly("Unknown setting " + given + " has no effect; did you mean " + suggested + "?");
+    void shouldRejectACloseNameAndSuggestTheNearest(String given, String suggested) {
+        assertThatThrownBy(() -> warnings(given))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith(given + " is not a setting; did you mean " + suggested + "?");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "REPLICATEDLOG_RETENTION",
-                "REPLICATEDLOG_RETENTION",
+                "REPLICATEDLOG_NODES_SERVICE_PORT_HTTP",
+                "REPLICATEDLOG_OUTBOX_KEEP",
+                "REPLICATEDLOG_CONSUMER_BILLING_LEASE_MS",
+                "HTTPS_PROXY",
+                "SSL_KEY_FILE",
                 "REPLICATEDLOG_RETENTION_BYTES",
                 "replicatedlog.retention-bytes",
                 "REPLICATEDLOG_TESTING_API_ENABLED",
@@ -55,10 +80,35 @@ class MisspelledSettingsTest {
     }
 
     @Test
-    void shouldWarnOnceOfAnEnvironmentVariable() {
-        assertThat(MisspelledSettings.warnings(List.of("replicatedlog.quorums", "REPLICATEDLOG_QUORUMS"), known()))
-                .containsExactly(
-                        "Unknown setting REPLICATEDLOG_QUORUMS has no effect; did you mean REPLICATEDLOG_QUORUM?");
+    void shouldNameAnEnvironmentVariableAsItWasWritten() {
+        assertThatThrownBy(() ->
+                        MisspelledSettings.check(List.of("replicatedlog.quorums", "REPLICATEDLOG_QUORUMS"), known()))
+                .hasMessageStartingWith("REPLICATEDLOG_QUORUMS is not a setting; did you mean REPLICATEDLOG_QUORUM?");
+    }
+
+    @Test
+    void shouldAcceptThePortOfAServiceOfKubernetes() {
+        assertThat(MisspelledSettings.check(
+                        List.of("REPLICATEDLOG_NODES_PORT", "REPLICATEDLOG_NODES_SERVICE_HOST"), known()))
+                .isEmpty();
+    }
+
+    /** A shell that runs commands, or a consumer's program, may start a node too. */
+    @Test
+    void shouldStopForNoVariableOfTheManual() throws IOException {
+        Set<String> names = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(Path.of("docs"))) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                Pattern.compile("\\b[A-Z]+(_[A-Z0-9]+)+\\b")
+                        .matcher(Files.readString(page))
+                        .results()
+                        .forEach(name -> names.add(name.group()));
+            }
+        }
+
+        assertThat(names).contains("REPLICATEDLOG_TOKEN_FILE", "REPLICATEDLOG_OFFSET", "MP_JWT_TOKEN_COOKIE");
+        assertThatCode(() -> MisspelledSettings.check(names, known())).doesNotThrowAnyException();
     }
 
     @Test
@@ -67,7 +117,7 @@ class MisspelledSettingsTest {
     }
 
     private static List<String> warnings(String given) {
-        return MisspelledSettings.warnings(List.of(given), known());
+        return MisspelledSettings.check(List.of(given), known());
     }
 
     private static Set<String> known() {

@@ -224,6 +224,11 @@ class KustomizationTest {
         List<URI> urls = nodes.stream().map(NodeConfig::url).toList();
         assertThat(nodes).allSatisfy(node -> assertThat(node.members()).isEqualTo(urls));
         assertThat(urls.get(0)).hasHost("replicated-log-0.replicated-log-nodes").hasPort(PORT);
+        assertThat(nodes.get(0).access().isLocalOnly())
+                .as("only the overlay for trying it out is open without a decision")
+                .isEqualTo(
+                        !Files.readString(overlay.resolve("kustomization.yaml")).contains("overlays/local")
+                                && !overlay.endsWith("local"));
     }
 
     @ParameterizedTest

@@ -56,7 +56,7 @@ class PeerConnectionIT {
     private static final int TIMEOUT_MS = 500;
 
     private static final NodeConfig.Access OPEN =
-            new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE, Optional.empty());
+            new NodeConfig.Access(false, false, false, Optional.empty(), RoleSettings.DEFAULT, Optional.empty());
 
     private static final Epoch EPOCH = new Epoch(new UUID(0, 1), 1);
 

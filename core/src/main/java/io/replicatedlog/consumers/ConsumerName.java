@@ -13,6 +13,11 @@ public record ConsumerName(String text) {
         return !text.isEmpty() && StreamName.isValid(POSITIONS + text);
     }
 
+    /** Returns whether a stream holds the positions of a consumer. */
+    public static boolean isOfPositions(String stream) {
+        return stream.startsWith(POSITIONS);
+    }
+
     static ConsumerName ofPositions(String stream) {
         return new ConsumerName(stream.substring(POSITIONS.length()));
     }

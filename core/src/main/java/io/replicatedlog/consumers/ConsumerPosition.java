@@ -7,6 +7,7 @@ import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -90,6 +91,12 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
                         .map(fault -> invalid(entry.offset(), fault))
                         .orElse(position))
                 .orElseGet(() -> invalid(entry.offset(), new Fault("not-an-object", "not a JSON object")));
+    }
+
+    /** The position in a message that has no offset yet; empty if it cannot be usable at any offset. */
+    public static Optional<ConsumerPosition> ofNew(byte[] message) {
+        return Optional.of(of(new Entry(Long.MAX_VALUE, 0, 0, "", new String(message, StandardCharsets.UTF_8))))
+                .filter(ConsumerPosition::isUsable);
     }
 
     /** The offset in a hold, which a command of release 0.5.0 may have stored to stop the owner. The newest position is there or behind it. */

@@ -1,8 +1,5 @@
 package io.replicatedlog.consumers;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.streams.IndexBehindException;
@@ -16,8 +13,7 @@ public record MirrorNames(ConsumerLog log) {
     public Optional<String> conflict(AppendStreams streams, List<byte[]> messages) {
         for (String stream :
                 streams.expected().keySet()) { // each consumer appends on this condition; an import does not
-            int last =
-                    stream.startsWith(ConsumerName.POSITIONS) ? streams.names().lastIndexOf(stream) : -1;
+            int last = ConsumerName.isOfPositions(stream) ? streams.names().lastIndexOf(stream) : -1;
             if (last >= 0 && isOfMirror(stream) && isOfConsumer(messages.get(last))) {
                 ConsumerName name = ConsumerName.ofPositions(stream);
                 return Optional.of("The name " + name
@@ -40,8 +36,8 @@ public record MirrorNames(ConsumerLog log) {
     }
 
     private static boolean isOfConsumer(byte[] message) {
-        ConsumerPosition position =
-                ConsumerPosition.of(new Entry(Long.MAX_VALUE, 0, 0, "", new String(message, UTF_8)));
-        return position.isUsable() && !position.isOfMirror();
+        return ConsumerPosition.ofNew(message)
+                .filter(position -> !position.isOfMirror())
+                .isPresent();
     }
 }

@@ -15,6 +15,15 @@ public final class ConfigurationException extends ReplicatedLogException {
         super(property + " is \"" + shown(value) + "\"; allowed: " + allowed);
     }
 
+    private ConfigurationException(String message) {
+        super(message);
+    }
+
+    /** For a name that is close to that of a setting. Its value may be secret. */
+    public static ConfigurationException misspelled(String name, String meant) {
+        return new ConfigurationException(name + " is not a setting; did you mean " + meant + "? Correct or remove it");
+    }
+
     /** One line, without the user name and password of a URL. */
     private static String shown(String value) {
         return value.replaceAll("\\R", " ").replaceFirst("^(\\w+://)?.*:.*@", "$1***@");

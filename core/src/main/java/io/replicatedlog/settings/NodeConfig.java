@@ -65,6 +65,7 @@ public record NodeConfig(
      *
      * @param tls whether this node listens with TLS
      * @param clientAuthentication whether clients must authenticate
+     * @param isLocalOnly whether only this machine may call the node, because nobody has decided how clients authenticate
      * @param clusterSecret the token of calls between nodes; empty if these calls are not authenticated
      * @param roles where the roles of authenticated clients come from
      * @param revokedFile lists revoked names and token ids
@@ -72,6 +73,7 @@ public record NodeConfig(
     public record Access(
             boolean tls,
             boolean clientAuthentication,
+            boolean isLocalOnly,
             Optional<ClusterSecret> clusterSecret,
             RoleSettings roles,
             Optional<Path> revokedFile) {}

@@ -86,7 +86,7 @@ public final class NodeConfigReader {
         RemovedSettings.reject(launch);
         NodeConfig.Access access = access();
         checkTelemetry();
-        URI url = url(access.tls());
+        URI url = url(access);
         boolean httpsOnly = access.tls() && NodeUrl.isHttps(url);
         Optional<List<URI>> nodes = nodes(url, httpsOnly);
         boolean createsLog = nodes.map(list -> list.get(0).equals(url)).orElseGet(() -> role() == Role.PRIMARY);
@@ -271,8 +271,9 @@ public final class NodeConfigReader {
         return List.copyOf(urls);
     }
 
-    private URI url(boolean tls) {
-        String plain = value("HTTP_PORT", "8080").strip();
+    private URI url(NodeConfig.Access access) {
+        boolean tls = access.tls();
+        String plain = value("HTTP_PORT", tls ? NOT_LISTENING : "8080").strip();
         if (!(tls && plain.equals(NOT_LISTENING))) {
             number("HTTP_PORT", plain, (tls ? "-1, or " : "") + "a whole number", 1, 65_535);
         }
@@ -282,7 +283,8 @@ public final class NodeConfigReader {
         boolean httpsOnly = plain.equals(NOT_LISTENING); // a cluster that moves to TLS has both ports for a while
         return configured
                 .map(value -> url("replicatedlog.advertised-url", value.strip(), httpsOnly))
-                .orElseGet(() -> URI.create(scheme + "://" + hostName() + ":" + port));
+                .orElseGet(() ->
+                        URI.create(scheme + "://" + (access.isLocalOnly() ? "localhost" : hostName()) + ":" + port));
     }
 
     /** This machine's host name if it is valid in a URL (an underscore is not), else its address. */
@@ -399,7 +401,8 @@ public final class NodeConfigReader {
 
     private NodeConfig.Access access() {
         Optional<ClusterSecret> secret = clusterSecret();
-        boolean clients = clientAuthentication();
+        Optional<String> authentication = clientAuthentication();
+        boolean clients = authentication.equals(Optional.of("jwt"));
         if (clients && secret.isEmpty()) {
             throw new ConfigurationException(
                     "CLIENT_AUTHENTICATION", "jwt", "off, or jwt together with replicatedlog.cluster-secret");
@@ -411,7 +414,13 @@ public final class NodeConfigReader {
                     revoked.get(),
                     "none, or a file together with CLIENT_AUTHENTICATION=jwt");
         }
-        return new NodeConfig.Access(tls(), clients, secret, RoleSettings.read(this::value), revoked.map(Path::of));
+        return new NodeConfig.Access(
+                tls(),
+                clients,
+                authentication.isEmpty(),
+                secret,
+                RoleSettings.read(this::value),
+                revoked.map(Path::of));
     }
 
     private boolean tls() {
@@ -431,12 +440,12 @@ public final class NodeConfigReader {
         return isSet;
     }
 
-    private boolean clientAuthentication() {
-        String wanted = value("CLIENT_AUTHENTICATION", "off").strip();
-        if (!wanted.equals("off") && !wanted.equals("jwt")) {
-            throw new ConfigurationException("CLIENT_AUTHENTICATION", wanted, "off or jwt");
+    private Optional<String> clientAuthentication() {
+        Optional<String> wanted = value("CLIENT_AUTHENTICATION").map(String::strip);
+        if (wanted.filter(text -> !text.equals("off") && !text.equals("jwt")).isPresent()) {
+            throw new ConfigurationException("CLIENT_AUTHENTICATION", wanted.get(), "off or jwt");
         }
-        return wanted.equals("jwt");
+        return wanted;
     }
 
     /**

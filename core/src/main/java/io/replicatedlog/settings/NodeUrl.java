@@ -18,7 +18,7 @@ public final class NodeUrl {
      * @throws IllegalArgumentException if the URL is invalid; the message says what is allowed
      */
     public static URI parse(String text, boolean tls) {
-        String allowed = (tls ? "https:// (because TLS is on)" : "http:// or https://")
+        String allowed = (tls ? "https:// (because TLS is on; for http://, also set HTTP_PORT)" : "http:// or https://")
                 + ", a host (letters, digits, - and .), optionally a port, and nothing after it";
         try {
             URI url = new URI(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);

@@ -14,15 +14,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The sources of a client's roles, beside the groups of its token.
+ * The sources of a client's roles.
  *
- * @param claim the name of a claim with roles; a dot leads into an object
+ * @param claim the name of the one claim with roles; a dot leads into an object
  * @param bySubject roles for the tokens with this {@code sub}
  */
-public record RoleSettings(Optional<String> claim, Map<String, Set<String>> bySubject) {
+public record RoleSettings(String claim, Map<String, Set<String>> bySubject) {
 
-    /** Only groups count. */
-    public static final RoleSettings NONE = new RoleSettings(Optional.empty(), Map.of());
+    /** The claim of MicroProfile JWT. */
+    public static final String GROUPS = "groups";
+
+    public static final RoleSettings DEFAULT = new RoleSettings(GROUPS, Map.of());
 
     private static final String CLAIM = "replicatedlog.roles-claim";
     private static final String SUBJECTS = "replicatedlog.subject-roles";
@@ -31,9 +33,9 @@ public record RoleSettings(Optional<String> claim, Map<String, Set<String>> bySu
 
     /** @throws ConfigurationException if a value is invalid */
     static RoleSettings read(Function<String, Optional<String>> settings) {
-        Optional<String> claim = settings.apply(CLAIM).map(String::strip);
-        if (claim.filter(name -> !name.matches("[^\\s,@]+")).isPresent()) {
-            throw new ConfigurationException(CLAIM, claim.get(), "the name of one claim, such as realm_access.roles");
+        String claim = settings.apply(CLAIM).map(String::strip).orElse(GROUPS);
+        if (!claim.matches("[^\\s,@]+")) {
+            throw new ConfigurationException(CLAIM, claim, "the name of one claim, such as realm_access.roles");
         }
         return new RoleSettings(
                 claim, settings.apply(SUBJECTS).map(RoleSettings::bySubject).orElse(Map.of()));

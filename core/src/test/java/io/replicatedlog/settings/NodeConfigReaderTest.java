@@ -2,6 +2,7 @@ package io.replicatedlog.settings;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.runtime.LogLines;
@@ -57,7 +58,8 @@ class NodeConfigReaderTest {
         assertThat(config.electionTimeoutMs()).isEqualTo(1_000);
         assertThat(config.recoveryAnswers()).isEmpty();
         assertThat(config.access())
-                .isEqualTo(new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE, Optional.empty()));
+                .isEqualTo(new NodeConfig.Access(
+                        false, false, true, Optional.empty(), RoleSettings.DEFAULT, Optional.empty()));
     }
 
     @Test
@@ -423,10 +425,29 @@ class NodeConfigReaderTest {
     @Test
     void shouldHaveAnHttpsUrlWithTls() {
         types.add("com.ibm.websphere.ssl.JSSEHelper");
-        NodeConfig config = read("TLS", "on", "replicatedlog.tls", "on", "HTTP_PORT", "-1", "HTTPS_PORT", "9443");
+        NodeConfig config = read("TLS", "on", "replicatedlog.tls", "on", "HTTPS_PORT", "9443");
 
         assertThat(config.access().tls()).isTrue();
         assertThat(config.url()).hasScheme("https").hasPort(9443);
+    }
+
+    @Test
+    void shouldCallOtherNodesWithoutTlsOnlyIfThePlainPortIsSet() {
+        types.add("com.ibm.websphere.ssl.JSSEHelper");
+        String url = "replicatedlog.advertised-url";
+
+        assertThatThrownBy(() -> read("TLS", "on", "replicatedlog.tls", "on", url, "http://n1:8080"))
+                .hasMessageContaining("also set HTTP_PORT");
+        assertThat(read("TLS", "on", "replicatedlog.tls", "on", url, "http://n1:8080", "HTTP_PORT", "8080")
+                        .url())
+                .hasScheme("http");
+    }
+
+    @Test
+    void shouldBeLocalUntilClientAuthenticationIsDecided() {
+        assertThat(read().url()).hasHost("localhost");
+        assertThat(read("CLIENT_AUTHENTICATION", "").access().isLocalOnly()).isTrue();
+        assertThat(read("CLIENT_AUTHENTICATION", "off").access().isLocalOnly()).isFalse();
     }
 
     @Test

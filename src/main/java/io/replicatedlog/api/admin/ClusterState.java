@@ -32,7 +32,6 @@ import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
-import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.syntax.Age;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -100,6 +99,7 @@ class ClusterState {
         Optional<Epoch> currentEpoch =
                 log.currentEpoch().or(() -> identity.load().currentEpoch());
         int nodes = log.members().map(members -> members.list().size()).orElse(1);
+        VisibleRules visible = rulesFor(caller);
         return new PrimaryDocument(
                 Leadership.Role.PRIMARY.name(),
                 config.url(),
@@ -126,8 +126,9 @@ class ClusterState {
                         .filter(seconds -> seconds > 0)
                         .orElse(null),
                 storage(),
-                config.storage().erase().rules().protect(),
-                expire(),
+                visible.protect(),
+                visible.expire(),
+                visible.filtered(),
                 retention(),
                 config.storage().keep().map(Age::text).orElse(null),
                 !config.forbidsEmptyLog(),
@@ -147,10 +148,8 @@ class ClusterState {
                 .orElse(null);
     }
 
-    private List<String> expire() {
-        return config.storage().erase().rules().expire().stream()
-                .map(StreamRules.Expire::toString)
-                .toList();
+    private VisibleRules rulesFor(Caller caller) {
+        return new VisibleRules(config.storage().erase().rules(), caller.rights());
     }
 
     /** {@code null} without retention. */
@@ -240,6 +239,7 @@ class ClusterState {
         Identity known = identity.load();
         Optional<ChangeDocument> leading = leading();
         boolean isLed = leading.isPresent();
+        VisibleRules visible = rulesFor(caller);
         return new SecondaryDocument(
                 role.name(),
                 config.url(),
@@ -268,8 +268,9 @@ class ClusterState {
                 status.committed(),
                 status.buffered(),
                 storage(),
-                config.storage().erase().rules().protect(),
-                expire(),
+                visible.protect(),
+                visible.expire(),
+                visible.filtered(),
                 retention(),
                 config.storage().keep().map(Age::text).orElse(null),
                 !config.forbidsEmptyLog(),

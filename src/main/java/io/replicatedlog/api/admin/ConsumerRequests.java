@@ -2,6 +2,7 @@ package io.replicatedlog.api.admin;
 
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ConsumerInputs;
 import io.replicatedlog.consumers.ChangeAppends;
 import io.replicatedlog.consumers.ConsumerName;
 import io.replicatedlog.consumers.ConsumerState;
@@ -106,7 +107,7 @@ class ConsumerRequests {
                         changes(name),
                         changes -> changes.setAside(
                                 offset,
-                                streams -> requireRead(permit, StreamPattern.of(streams)),
+                                streams -> ConsumerInputs.requireRead(permit, streams),
                                 survey().errors(),
                                 config.bounds().maxMessageBytes()))
                 .thenApply(change -> ConsumerDocuments.ofSetAside(change, offset));
@@ -192,13 +193,5 @@ class ConsumerRequests {
 
     private static Predicate<String> reads(Rights rights) {
         return streams -> rights.readsAll(StreamPattern.of(streams));
-    }
-
-    private static void requireRead(Permit permit, StreamPattern streams) {
-        if (streams.isPrefix()) {
-            permit.requireReadOfPrefix(streams.start());
-        } else {
-            permit.requireRead(streams.start());
-        }
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.ConsumerInputs;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.ProblemMapper;
@@ -191,6 +192,7 @@ public class ConsumersResource {
         Permit permit = permitToChange(http, name);
         return post(headers, path(name, "/rewind"), body, bytes -> {
             ConsumerBodies.Target target = ConsumerBodies.target(bytes, name);
+            target.streams().ifPresent(streams -> ConsumerInputs.requireChoice(permit, streams));
             return () -> consumers.rewind(name, target, permit);
         });
     }

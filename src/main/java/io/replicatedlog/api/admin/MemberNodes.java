@@ -2,6 +2,7 @@ package io.replicatedlog.api.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.configuration.Loopback;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.MemberChanges;
 import io.replicatedlog.election.MemberChanges.Standing;
@@ -70,6 +71,10 @@ public class MemberNodes {
     CompletionStage<Response> add(PrimaryClient.Request request, byte[] body) {
         Member named =
                 new Member(parse(JsonBody.url(body, "url"), config.access().tls() && NodeUrl.isHttps(config.url())));
+        if (config.access().isLocalOnly() && !Loopback.isHost(named.url().getHost())) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, "No other machine can reach this cluster; first " + Loopback.REMEDY);
+        }
         return toPrimary.send(
                 request,
                 "POST",

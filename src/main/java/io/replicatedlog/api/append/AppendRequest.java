@@ -1,7 +1,10 @@
 package io.replicatedlog.api.append;
 
 import io.replicatedlog.access.Permit;
+import io.replicatedlog.api.ConsumerInputs;
 import io.replicatedlog.api.append.Submission.Sender;
+import io.replicatedlog.consumers.ConsumerName;
+import io.replicatedlog.consumers.ConsumerPosition;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -103,6 +106,12 @@ public record AppendRequest(
             permit.requireWrite("");
         }
         streams.names().forEach(permit::requireWrite);
+        for (int i = 0; i < streams.names().size(); i++) {
+            if (ConsumerName.isOfPositions(streams.names().get(i))) {
+                ConsumerPosition.ofNew(messages.get(i))
+                        .ifPresent(position -> ConsumerInputs.requireChoice(permit, position.streams()));
+            }
+        }
         streams.expected().keySet().forEach(permit::requireCondition);
         if (!condition.expectedEnds().isEmpty()) {
             permit.requireCondition("");

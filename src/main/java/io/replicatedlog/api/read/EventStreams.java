@@ -4,9 +4,7 @@ import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LastEntries;
-import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.OpenAnswer;
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.Cursor;
@@ -58,10 +56,6 @@ class EventStreams {
     void open(HttpServletRequest suspended, EntrySource source, long from, ReadParameters given) throws IOException {
         Permit permit = access.permit(suspended);
         long forMs = permit.leftMs();
-        if (forMs == 0) {
-            throw new BadRequestProblem(
-                    ProblemType.UNAUTHORIZED, "The token has expired; follow the log with a new one");
-        }
         boolean asJson = given.asJson();
         EntrySource limited =
                 searches.limited(source, given, permit, () -> false); // the stream's heartbeats notice that

@@ -115,7 +115,7 @@ class ConsumerChangesTest {
 
     private JsonObject send(String request, String role) {
         byte[] body = utf8(request.split(" ")[1].replace('\'', '"'));
-        Caller ann = new Caller("ann", Set.of(role), new Rights(Set.of(role)), "id", Long.MAX_VALUE);
+        Caller ann = new Caller("ann", Set.of(role), "groups", new Rights(Set.of(role)), "id", Long.MAX_VALUE);
         Permit permit = new Permit(ann, Revocations.NONE, refusal -> {});
         CompletionStage<JsonObjectBuilder> answer = switch (request.split(" ")[0]) {
             case "set-aside" -> requests.setAside(NAME, ConsumerBodies.offset(body), permit);

@@ -242,7 +242,7 @@ class EraseRequestTest extends LoneNode {
                 .replace('\'', '"')
                 .replace("OWN", node.primaryLog().logId().map(Object::toString).orElse(""))
                 .replace("OTHER", "00000000-0000-0000-0000-000000000001");
-        Caller caller = new Caller("alice", Set.of(role), new Rights(Set.of(role)), "", Long.MAX_VALUE);
+        Caller caller = new Caller("alice", Set.of(role), "groups", new Rights(Set.of(role)), "", Long.MAX_VALUE);
         Permit permit = new Permit(caller, Permit.OPEN.revocations(), refusal -> {});
         return finish(new EraseRequest(body.getBytes(UTF_8), permit, time).carryOut(node));
     }

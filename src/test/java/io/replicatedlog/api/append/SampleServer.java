@@ -175,7 +175,9 @@ public final class SampleServer {
         List<String> words = List.of(Objects.toString(token, "nobody").split(" "));
         Set<String> roles = Set.copyOf(words.subList(1, words.size()));
         return new Permit(
-                new Caller(words.get(0), roles, new Rights(roles), "id", Long.MAX_VALUE), revocations, refusal -> {});
+                new Caller(words.get(0), roles, "groups", new Rights(roles), "id", Long.MAX_VALUE),
+                revocations,
+                refusal -> {});
     }
 
     private Object ofHeaders(String method, Object name) {

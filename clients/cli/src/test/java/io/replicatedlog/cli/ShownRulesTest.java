@@ -57,6 +57,15 @@ class ShownRulesTest {
     }
 
     @Test
+    void shouldNotMistakeAFilteredListForALackOfProtection() {
+        answer(",'protect':[],'rulesFiltered':true", ",'protect':['a*']");
+
+        assertThat(box.succeed("status"))
+                .doesNotContain("lacks")
+                .endsWith("This token sees protection and expiry only for its own streams\n");
+    }
+
+    @Test
     void shouldNameAPrimaryThatLacksTheGuards() {
         answer("", GUARDS);
 

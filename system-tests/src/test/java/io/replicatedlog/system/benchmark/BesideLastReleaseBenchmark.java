@@ -68,6 +68,8 @@ class BesideLastReleaseBenchmark {
         Map<String, String> secured = Map.of(
                 "CLIENT_AUTHENTICATION",
                 "jwt",
+                "MP_JWT_VERIFY_AUDIENCES",
+                "ALL_AUDIENCES",
                 "MP_JWT_VERIFY_ISSUER",
                 Tokens.ISSUER,
                 "MP_JWT_VERIFY_PUBLICKEY_LOCATION",

@@ -72,6 +72,7 @@ class GuardsIT {
     void shouldShowTheRulesAndNameTheNodeThatLacksThemInEitherRole() {
         Map<String, String> secured = Map.of(
                 "CLIENT_AUTHENTICATION", "jwt",
+                "MP_JWT_VERIFY_AUDIENCES", "ALL_AUDIENCES",
                 "MP_JWT_VERIFY_ISSUER", Tokens.ISSUER,
                 "MP_JWT_VERIFY_PUBLICKEY", tokens.keySet(),
                 "REPLICATEDLOG_CLUSTER_SECRET", "a-secret-of-the-cluster",

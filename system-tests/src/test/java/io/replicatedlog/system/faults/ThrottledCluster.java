@@ -115,7 +115,13 @@ public final class ThrottledCluster implements AutoCloseable {
         trust = KeyStores.trusting(KeyStores.ofInit(files, urls).trust());
         Path key = tokens.writePublicKey(files.resolve("test-tokens.pem"));
         Map<String, String> settings = LibertyCluster.with(
-                Map.of("MP_JWT_VERIFY_ISSUER", Tokens.ISSUER, "MP_JWT_VERIFY_PUBLICKEY_LOCATION", key.toString()),
+                Map.of(
+                        "MP_JWT_VERIFY_AUDIENCES",
+                        "ALL_AUDIENCES",
+                        "MP_JWT_VERIFY_ISSUER",
+                        Tokens.ISSUER,
+                        "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
+                        key.toString()),
                 more);
         for (int i = 0; i < NODES; i++) {
             Uplink uplink = uplinks.get(i);

@@ -293,6 +293,7 @@ class OnlyTheJarIT {
                 "TLS_TRUST_STORE", "tls/trust.p12",
                 "TLS_KEY_STORE_PASSWORD", KeyStores.PASSWORD,
                 "CLIENT_AUTHENTICATION", "jwt",
+                "MP_JWT_VERIFY_AUDIENCES", "ALL_AUDIENCES",
                 "MP_JWT_VERIFY_ISSUER", "me",
                 "MP_JWT_VERIFY_PUBLICKEY_LOCATION", "public.pem"));
         settings.putAll(Map.of(

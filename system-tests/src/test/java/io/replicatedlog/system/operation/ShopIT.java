@@ -457,6 +457,7 @@ class ShopIT {
         bash.environment().put("WLP_SKIP_BOOTSTRAP_AGENT", "1"); // for the shop's servers
         bash.environment().put("CLIENT_AUTHENTICATION", "jwt");
         bash.environment().put("MP_JWT_VERIFY_ISSUER", Tokens.ISSUER);
+        bash.environment().put("MP_JWT_VERIFY_AUDIENCES", "ALL_AUDIENCES");
         bash.environment().put("MP_JWT_VERIFY_PUBLICKEY_LOCATION", KEY.toString());
         bash.environment().put("TOKEN", ADMIN);
         bash.environment()

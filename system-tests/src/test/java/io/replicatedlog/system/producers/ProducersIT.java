@@ -83,6 +83,8 @@ class ProducersIT {
                         "a-secret-of-the-cluster",
                         "CLIENT_AUTHENTICATION",
                         "jwt",
+                        "MP_JWT_VERIFY_AUDIENCES",
+                        "ALL_AUDIENCES",
                         "MP_JWT_VERIFY_ISSUER",
                         Tokens.ISSUER,
                         "MP_JWT_VERIFY_PUBLICKEY_LOCATION",

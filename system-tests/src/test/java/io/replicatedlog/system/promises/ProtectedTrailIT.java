@@ -119,11 +119,12 @@ class ProtectedTrailIT {
                         "REPLICATEDLOG_RETENTION_BYTES", "1000000000"));
         lift(secondaries.get(0));
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(run(ERASER, "status"))
+                .untilAsserted(() -> assertThat(run(AUDITOR, "status"))
                         .containsPattern(
                                 secondaries.get(0).url() + " .* other rules: protect, expire, retention, revoked\n")
                         .containsOnlyOnce("other rules")
                         .contains("Protected streams: audit-*\n"));
+        assertThat(run(ERASER, "status")).contains("other rules: protect").doesNotContain("audit-");
         assertThat(secondaries.get(0).node().log()).contains("erases the entries of cart-* after 6 minutes");
         assertThat(primary.admin().get("/metrics").body())
                 .containsPattern("replicatedlog_secondary_other_rules\\{.*"

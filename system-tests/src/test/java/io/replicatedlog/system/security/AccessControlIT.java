@@ -60,6 +60,8 @@ class AccessControlIT {
                         "jwt",
                         "CORS_ALLOWED_ORIGINS",
                         FRIEND,
+                        "MP_JWT_VERIFY_AUDIENCES",
+                        "ALL_AUDIENCES",
                         "MP_JWT_VERIFY_ISSUER",
                         Tokens.ISSUER,
                         "MP_JWT_VERIFY_PUBLICKEY_LOCATION",

@@ -341,6 +341,25 @@ class RightsIT {
                 .untilAsserted(() -> assertThat(
                                 secondary.admin().get("/metrics").body())
                         .containsPattern("replicatedlog_token_remaining_seconds\\{.*name=\"alice\".*} 259[01]\\d\\d"));
+        LogClient anonymous = new LogClient(secondary.url()).with(cluster.trust);
+        for (LogClient stranger :
+                List.of(anonymous, anonymous.with("wrong"), as(secondary, "report", "log-reader:order-*"))) {
+            assertThat(stranger.get("/metrics").body())
+                    .containsPattern("replicatedlog_token_remaining_seconds\\{.*name=\"needs-token-\\w+\".*} 259[01]")
+                    .doesNotContain("alice");
+        }
+    }
+
+    @Test
+    void shouldNotLetAnExpiredTokenPollWithoutWaiting() {
+        LogClient late =
+                secondary.admin().with(cluster.tokens.of("log-reader", Tokens.ISSUER, Duration.ofSeconds(-10)));
+
+        assertThat(late.get("/api/v1/streams/order-1").status())
+                .as("clocks may differ")
+                .isEqualTo(200);
+        assertThat(late.get("/api/v1/streams/order-1?from=end&waitMs=1000").body())
+                .contains("\"status\":401", "The token expired");
     }
 
     @Test

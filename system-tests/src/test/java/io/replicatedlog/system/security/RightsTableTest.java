@@ -1,19 +1,28 @@
 package io.replicatedlog.system.security;
 
-import static io.replicatedlog.system.security.RightsIT.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.ApiDescription;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The table of {@link RightsIT} is complete. */
+/** The tables of {@link RightsIT} and {@link TenantsIT} are complete. */
 class RightsTableTest {
 
     @Test
     void shouldHaveEveryRouteInTheTable() {
+        assertComplete(RightsIT.routes().toList());
+    }
+
+    @Test
+    void shouldSendATenantsTokenToEveryEndpoint() {
+        assertComplete(TenantsIT.requests().toList());
+    }
+
+    private static void assertComplete(List<String> rows) {
         assertThat(ApiDescription.operations()).allSatisfy(operation -> {
             String path = operation.path().replace("/api/v1", "").replaceAll("\\{\\w+}", "[^/ ]+");
-            assertThat(routes())
+            assertThat(rows)
                     .as(operation.path())
                     .anyMatch(row -> row.matches(operation.method() + " " + path + "[ ?].*"));
         });

@@ -122,7 +122,7 @@ class TokensIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            200 | "sub":"1","preferred_username":"bob","realm_access":{"roles":["offline_access","log-reader"]}
+            200 | "sub":"1","preferred_username":"bob","groups":["offline_access","log-reader"]
             200 | "preferred_username":"bob","groups":["/log-reader"]
             200 | "sub":"system:serviceaccount:shop:orders","aud":["log"],"kubernetes.io":{"namespace":"shop"}
             200 | "upn":"bob","groups":["log-reader"]

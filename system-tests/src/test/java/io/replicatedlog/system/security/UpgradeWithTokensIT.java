@@ -77,6 +77,7 @@ class UpgradeWithTokensIT {
         Path key = Path.of("target/system-tests/upgrade-with-tokens.pem").toAbsolutePath();
         return Map.of(
                 "CLIENT_AUTHENTICATION", "jwt",
+                "MP_JWT_VERIFY_AUDIENCES", "ALL_AUDIENCES",
                 "MP_JWT_VERIFY_ISSUER", Tokens.ISSUER,
                 "MP_JWT_VERIFY_PUBLICKEY_LOCATION", tokens.writePublicKey(key).toString(),
                 "REPLICATEDLOG_CLUSTER_SECRET", "a-secret-of-the-cluster",

@@ -50,6 +50,7 @@ final class ProtectedFiles {
         settings.put("VARIABLE_SOURCE_DIRS", here.resolve("secrets").toString());
         settings.put("CLIENT_AUTHENTICATION", "jwt");
         settings.put("MP_JWT_VERIFY_ISSUER", Tokens.ISSUER);
+        settings.put("MP_JWT_VERIFY_AUDIENCES", "ALL_AUDIENCES");
         settings.put("MP_JWT_VERIFY_PUBLICKEY_LOCATION", here.resolve("key.pem").toString());
         settings.put("TLS", "on");
         settings.put("TLS_KEY_STORE", here.resolve("node.p12").toString());

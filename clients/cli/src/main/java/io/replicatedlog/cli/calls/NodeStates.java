@@ -106,7 +106,7 @@ public final class NodeStates {
     public List<String> missingGuards(String url) {
         Answer own = states.get(url);
         return ShownRules.GUARDS.stream()
-                .filter(guard -> own != null && !ShownRules.has(own.body(), guard))
+                .filter(guard -> own != null && ShownRules.lacks(own.body(), guard))
                 .filter(guard -> states.values().stream().anyMatch(other -> ShownRules.has(other.body(), guard)))
                 .toList();
     }

@@ -21,11 +21,23 @@ public final class ShownRules {
         };
     }
 
+    /** Returns whether the node surely lacks a guard. A filtered list may hide its protected streams. */
+    static boolean lacks(JsonObject state, String guard) {
+        return !has(state, guard) && !("protect".equals(guard) && isFiltered(state));
+    }
+
+    private static boolean isFiltered(JsonObject state) {
+        return state.getBoolean("rulesFiltered", false);
+    }
+
     /** A line for each kind of rule that is set. */
     public static List<String> lines(JsonObject state) {
         List<String> lines = new ArrayList<>();
         add(lines, "Protected streams: ", NodeStates.texts(state, "protect"));
         add(lines, "Expiry: ", NodeStates.texts(state, "expire"));
+        if (isFiltered(state)) {
+            lines.add("This token sees protection and expiry only for its own streams");
+        }
         if (state.get("retention") instanceof JsonObject limits) {
             add(
                     lines,

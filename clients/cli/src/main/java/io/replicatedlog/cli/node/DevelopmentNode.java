@@ -74,7 +74,7 @@ public final class DevelopmentNode implements AutoCloseable {
         String reachable = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
         int free = free(address, port);
         String url = "http://" + (reachable.contains(":") ? "[" + reachable + "]" : reachable) + ":" + free;
-        Process started = launch(address.isAnyLocalAddress() ? "*" : reachable, free, url);
+        Process started = launch(address, free, url);
         while (started != null && !started.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
             if (acceptsAppends(url)) {
                 return Optional.of(url);
@@ -94,7 +94,7 @@ public final class DevelopmentNode implements AutoCloseable {
         }
     }
 
-    private synchronized Process launch(String host, int port, String url) throws IOException {
+    private synchronized Process launch(InetAddress address, int port, String url) throws IOException {
         if (isClosed) {
             return null;
         }
@@ -110,7 +110,10 @@ public final class DevelopmentNode implements AutoCloseable {
                 .removeIf(name ->
                         !environment.containsKey(name) || IGNORED.matcher(name).matches());
         configure(settings, directory);
-        settings.put("HTTP_HOST", host);
+        settings.put("HTTP_HOST", address.isAnyLocalAddress() ? "*" : address.getHostAddress());
+        if (!address.isLoopbackAddress()) { // which only --host or the image asks for
+            settings.put("CLIENT_AUTHENTICATION", "off");
+        }
         settings.put("HTTP_PORT", Integer.toString(port));
         settings.put("REPLICATEDLOG_ADVERTISED_URL", url);
         settings.put("REPLICATEDLOG_TESTING_API_ENABLED", "true");

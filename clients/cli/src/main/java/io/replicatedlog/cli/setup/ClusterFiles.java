@@ -1,6 +1,7 @@
 package io.replicatedlog.cli.setup;
 
 import io.replicatedlog.cli.node.NodeSettings;
+import io.replicatedlog.syntax.OwnIssuer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,7 +183,7 @@ public final class ClusterFiles {
         return Map.ofEntries(
                 Map.entry(
                         NodeSettings.FILE,
-                        SETTINGS.formatted(shared.nodes(), node.url(), shared.secret(), node.port(), TokenKey.ISSUER)),
+                        SETTINGS.formatted(shared.nodes(), node.url(), shared.secret(), node.port(), OwnIssuer.NAME)),
                 Map.entry(CERTIFICATE, authority.issue(keys.getPublic(), hosts)),
                 Map.entry("node.key", PemText.of(keys.getPrivate())),
                 Map.entry("ca.pem", authority.certificate()),

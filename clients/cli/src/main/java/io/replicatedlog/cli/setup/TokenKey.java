@@ -8,6 +8,7 @@ import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.replicatedlog.syntax.OwnIssuer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,7 +21,6 @@ import java.util.List;
 public final class TokenKey {
 
     static final String FILE = "tokens.key";
-    static final String ISSUER = "replicated-log";
 
     private final PrivateKey key;
 
@@ -35,7 +35,7 @@ public final class TokenKey {
                         .type(JOSEObjectType.JWT)
                         .build(),
                 new JWTClaimsSet.Builder()
-                        .issuer(ISSUER)
+                        .issuer(OwnIssuer.NAME)
                         .jwtID(id)
                         .subject(name)
                         .claim("groups", roles)
