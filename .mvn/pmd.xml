@@ -68,7 +68,6 @@
     io/replicatedlog/http/( BadRequestProblem | BodyReader | BodyReaderTest | ClosedConnections | ClosedConnectionsTest | ContentEncoding |
       JsonBody | Problem | ProblemType | ProblemTypeTest | Query | RequestBodies | RequestBodiesTest | Requests | ShortBody | Shutdown |
       ShutdownTest | SmallHeapTest | WaitingClients ) |
-    io/replicatedlog/idempotency/( IdempotencyWindow | IdempotencyWindowTest | KeyReader | KeyReaderTest ) |
     io/replicatedlog/identity/( CheckedText | Epoch | Holdings | HoldingsTest | Identity | IdentityFile | IdentityFileTest | IdentityStore |
       IdentityTest | LogPosition | Member | Members | MembersTest | Vote ) |
     io/replicatedlog/kube/( KustomizationTest ) |

@@ -239,8 +239,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot save or read its index of streams"
-          description: "No message is lost, but requests for streams fail, or will soon. The log file has the cause: docs/operate/troubleshooting.md#messages-of-nodes"
+          summary: "{{ $labels.instance }} cannot save or read its index of streams or keys"
+          description: "No message is lost, but requests for streams or with an Idempotency-Key fail, or will soon. The log file has the cause: docs/operate/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogCertificateExpires
         expr: replicatedlog_certificate_remaining_seconds < 14 * 24 * 3600

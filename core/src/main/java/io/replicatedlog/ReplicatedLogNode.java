@@ -11,7 +11,8 @@ import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
-import io.replicatedlog.idempotency.IdempotencyWindow;
+import io.replicatedlog.idempotency.KeyLimits;
+import io.replicatedlog.idempotency.UsedKeys;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
@@ -153,6 +154,11 @@ public final class ReplicatedLogNode {
             return new MemoryStore();
         }
 
+        /** As {@link #streamIndex}, for the index of idempotency keys. */
+        default SortedStore keyIndex() {
+            return new MemoryStore();
+        }
+
         default IndexLimits indexLimits() {
             return IndexLimits.DEFAULT;
         }
@@ -253,7 +259,7 @@ public final class ReplicatedLogNode {
 
         pending = new PendingAppends(
                 List.of(), storage.committed(), runtime.threads().answers());
-        primaryLog = newPrimaryLog(stores.led(log), stores.led(storage.identity()));
+        primaryLog = newPrimaryLog(stores.led(log), stores.led(storage.identity()), stores.keyIndex());
 
         ids = new NodeIds(self, storage.identity().load().node());
         heartbeats = new Heartbeats(
@@ -388,20 +394,16 @@ public final class ReplicatedLogNode {
                 runtime.clock());
     }
 
-    private PrimaryLog newPrimaryLog(Log log, IdentityStore identity) {
+    private PrimaryLog newPrimaryLog(Log log, IdentityStore identity, SortedStore keyIndex) {
         return new PrimaryLog(
                 log,
                 identity,
                 pending,
                 new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
                 streams,
-                new PrimaryLog.Settings(
-                        config.url(),
-                        bounds.maxWaitingAppends(),
-                        new IdempotencyWindow.Limits(bounds.idempotencyEntries(), bounds.idempotencyMs()),
-                        bounds.maxStreams()),
-                runtime.clock(),
-                runtime.threads().disk());
+                new UsedKeys.Place(keyIndex, new KeyLimits(bounds.idempotencyEntries(), bounds.idempotencyMs()), runtime.threads().disk()),
+                new PrimaryLog.Settings(config.url(), bounds.maxWaitingAppends(), bounds.maxStreams()),
+                runtime.clock());
     }
 
     private Replication newReplication(Connections connections) {

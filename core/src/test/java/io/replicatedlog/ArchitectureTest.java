@@ -20,8 +20,8 @@ class ArchitectureTest {
                 time: fatal
                 protocol: fatal
                 reading: fatal runtime time
-                idempotency: fatal runtime time
                 streams: fatal reading time
+                idempotency: fatal reading runtime streams time
                 heartbeat: fatal protocol runtime time
                 speed: heartbeat protocol
                 storage: fatal protocol reading runtime settings time

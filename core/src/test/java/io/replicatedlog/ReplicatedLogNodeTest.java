@@ -145,8 +145,8 @@ class ReplicatedLogNodeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, 599, true", "5, 0, false", "0, 601, false"})
-    void shouldRememberAKeyWithinBothLimits(int laterEntries, long laterMs, boolean isRemembered) {
+    @CsvSource({"50, 599, true", "0, 601, false"})
+    void shouldRememberAKeyForItsTime(int laterEntries, long laterMs, boolean isRemembered) {
         Append keyed = new Append("key", List.of("once".getBytes(UTF_8)), new WriteQuorum(1), OptionalLong.empty());
         node.intake().append(keyed, OptionalInt.empty());
         for (int i = 0; i < laterEntries; i++) {

@@ -148,8 +148,8 @@ public class StateGauges {
         gauge("replicatedlog.streams", "Names in the index of streams", streams::count);
         gauge(
                 "replicatedlog.stream.index.failing",
-                "1 while the index of streams cannot be saved or read",
-                () -> streams.isIndexFailing() ? 1 : 0);
+                "1 while the index of streams or of idempotency keys cannot be saved or read",
+                () -> streams.isIndexFailing() || primaryLog.isKeyIndexFailing() ? 1 : 0);
         gauge(
                 "replicatedlog.certificate.remaining.seconds",
                 "The time until this node's TLS certificate expires; NaN without TLS",

@@ -23,15 +23,10 @@ import org.rocksdb.WriteOptions;
  */
 final class RocksDatabase {
 
-    private static final long CACHE_BYTES = 32L << 20;
-
-    /** A start after a crash reads up to twice this much again. */
-    private static final long WRITE_BUFFER_BYTES = 16L << 20;
-
     private static final int FILTER_BITS_PER_KEY = 10;
     private static final int MAX_OPEN_FILES = 256;
 
-    private final LRUCache cache = new LRUCache(CACHE_BYTES, 2);
+    private final LRUCache cache;
     private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
     private final Options options = new Options();
 
@@ -42,10 +37,11 @@ final class RocksDatabase {
     private final boolean isWritable;
     private RocksDB db;
 
-    private RocksDatabase(boolean isNew, boolean isWritable) {
+    private RocksDatabase(long bufferBytes, boolean isNew, boolean isWritable) {
+        this.cache = new LRUCache(2 * bufferBytes, 2);
         this.isWritable = isWritable;
         options.setCreateIfMissing(isNew)
-                .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                .setWriteBufferSize(bufferBytes)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setMaxOpenFiles(MAX_OPEN_FILES)
                 .setAllowFAllocate(false) // would reserve many times the size of a small index
@@ -61,10 +57,13 @@ final class RocksDatabase {
                         .setPartitionFilters(true));
     }
 
-    /** @param isWritable if false, opening needs no space on the disk */
-    static RocksDatabase open(Path folder, boolean isNew, boolean isWritable) throws IOException, RocksDBException {
+    /**
+     * @param bufferBytes of each write buffer, and half of the cache. A start after a crash reads up to twice this much again
+     * @param isWritable if false, opening needs no space on the disk
+     */
+    static RocksDatabase open(Path folder, long bufferBytes, boolean isNew, boolean isWritable) throws IOException, RocksDBException {
         RocksLibrary.OF_PROCESS.load(folder);
-        RocksDatabase database = new RocksDatabase(isNew, isWritable);
+        RocksDatabase database = new RocksDatabase(bufferBytes, isNew, isWritable);
         try {
             database.db = isWritable
                     ? RocksDB.open(database.options, folder.toString())

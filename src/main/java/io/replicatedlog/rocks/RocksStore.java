@@ -30,8 +30,21 @@ import org.rocksdb.WriteBatch;
  */
 public final class RocksStore implements SortedStore {
 
-    /** The name of the folder. */
-    public static final String FOLDER = "stream-index";
+    /** What a store holds. */
+    public enum Use {
+        STREAMS("stream-index", "streams", 16),
+        KEYS("key-index", "idempotency keys", 4);
+
+        private final String folder;
+        private final String what;
+        private final long bufferBytes;
+
+        Use(String folder, String what, long bufferMiB) {
+            this.folder = folder;
+            this.what = what;
+            this.bufferBytes = bufferMiB << 20;
+        }
+    }
 
     /** The free space that writes need. With less, the index would take the last space from the log. */
     private static final long MIN_FREE_BYTES = 64L << 20;
@@ -40,6 +53,7 @@ public final class RocksStore implements SortedStore {
     private static final String FORMER_FILES = "{streams,streams.new,*.streams,*.streams.new}";
 
     private final Path dataDirectory;
+    private final Use use;
     private final Path folder;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
@@ -58,9 +72,10 @@ public final class RocksStore implements SortedStore {
         T apply(RocksDatabase database) throws RocksDBException;
     }
 
-    public RocksStore(Path dataDirectory) {
+    public RocksStore(Path dataDirectory, Use use) {
+        this.use = use;
         this.dataDirectory = dataDirectory;
-        this.folder = dataDirectory.resolve(FOLDER);
+        this.folder = dataDirectory.resolve(use.folder);
     }
 
     @Override
@@ -216,7 +231,7 @@ public final class RocksStore implements SortedStore {
             throw failed(new IOException("the node is stopping"));
         }
         try {
-            RocksDatabase database = Files.exists(folder) ? RocksDatabase.open(folder, false, isWritable) : create();
+            RocksDatabase database = Files.exists(folder) ? RocksDatabase.open(folder, use.bufferBytes, false, isWritable) : create();
             if (database.db().getLatestSequenceNumber() < written) {
                 database.close();
                 throw new DamagedStoreException("the files lack the last writes");
@@ -232,7 +247,7 @@ public final class RocksStore implements SortedStore {
     /** Leaves no folder after a failure, which would count as a damaged store. */
     private RocksDatabase create() throws IOException {
         try {
-            return RocksDatabase.open(Files.createDirectories(folder), true, true);
+            return RocksDatabase.open(Files.createDirectories(folder), use.bufferBytes, true, true);
         } catch (IOException | RocksDBException e) {
             RocksLibrary.delete(folder);
             throw new IOException(e.getMessage(), e);
@@ -267,6 +282,6 @@ public final class RocksStore implements SortedStore {
     }
 
     private StorageException failed(IOException cause) {
-        return StorageException.failed("Cannot use the index of streams in " + folder, cause);
+        return StorageException.failed("Cannot use the index of " + use.what + " in " + folder, cause);
     }
 }

@@ -151,7 +151,15 @@ public class ReplicationBean {
             public SortedStore streamIndex() {
                 return config.storage()
                         .directory()
-                        .<SortedStore>map(RocksStore::new)
+                        .<SortedStore>map(data -> new RocksStore(data, RocksStore.Use.STREAMS))
+                        .orElseGet(MemoryStore::new);
+            }
+
+            @Override
+            public SortedStore keyIndex() {
+                return config.storage()
+                        .directory()
+                        .<SortedStore>map(data -> new RocksStore(data, RocksStore.Use.KEYS))
                         .orElseGet(MemoryStore::new);
             }
         };

@@ -64,7 +64,7 @@ class RocksLibraryTest {
         assertThat(save(server)).startsWith("0 failures");
 
         assertThat(server).isEmptyDirectory();
-        assertThat(noexec.toFile().list()).containsExactly(RocksStore.FOLDER);
+        assertThat(noexec.toFile().list()).containsExactly("stream-index");
     }
 
     @Test
@@ -98,7 +98,7 @@ class RocksLibraryTest {
         private Saves() {}
 
         public static void main(String[] arguments) throws IOException {
-            RocksStore store = new RocksStore(Path.of(arguments[0]));
+            RocksStore store = new RocksStore(Path.of(arguments[0]), RocksStore.Use.STREAMS);
             int failures = 0;
             String last = "";
             for (int save = 0; save < 20; save++) {

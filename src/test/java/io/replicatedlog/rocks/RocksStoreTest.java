@@ -35,7 +35,7 @@ class RocksStoreTest {
 
     @BeforeEach
     void open() {
-        store = new RocksStore(data);
+        store = new RocksStore(data, RocksStore.Use.STREAMS);
     }
 
     @AfterEach
@@ -65,7 +65,7 @@ class RocksStoreTest {
 
     @Test
     void shouldNotMistakeAMissingDirectoryForAFullDisk() {
-        store = new RocksStore(data.resolve("moved"));
+        store = new RocksStore(data.resolve("moved"), RocksStore.Use.STREAMS);
 
         assertThatThrownBy(() -> store.write(Map.of("key", new byte[1])))
                 .hasMessageContaining("the data directory is missing");
@@ -160,7 +160,7 @@ class RocksStoreTest {
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> files = Files.list(data.resolve(RocksStore.FOLDER))) {
+        try (Stream<Path> files = Files.list(data.resolve("stream-index"))) {
             return files.toList();
         }
     }

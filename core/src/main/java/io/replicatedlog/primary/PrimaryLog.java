@@ -1,8 +1,8 @@
 package io.replicatedlog.primary;
+import io.replicatedlog.idempotency.EarlierAppend;
+import io.replicatedlog.idempotency.UsedKeys;
 
 import io.opentelemetry.api.trace.SpanContext;
-import io.replicatedlog.idempotency.IdempotencyWindow;
-import io.replicatedlog.idempotency.KeyReader;
 import io.replicatedlog.idempotency.KeyedAppend;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
@@ -34,7 +34,6 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -52,6 +51,9 @@ import java.util.stream.IntStream;
  */
 public final class PrimaryLog {
 
+    /** A timestamp that is further ahead of this node's clock is taken for wrong. */
+    private static final long MAX_AHEAD_MS = 3_600_000;
+
     private final Log log;
     private final IdentityStore identity;
     private final Settings settings;
@@ -66,11 +68,8 @@ public final class PrimaryLog {
     /** The waiting appends, the acknowledgements of the present epoch, and the committed offset. */
     private final PendingAppends pending;
 
-    /** The idempotency keys of the last entries. A key is looked up and added under the monitor, so it is used once. */
-    private final IdempotencyWindow window;
-
-    /** Fills the {@link #window} from the log, without the monitor. */
-    private final KeyReader keys;
+    /** A key is checked and added under the monitor, so it is used once. */
+    private final UsedKeys keys;
 
     /** The last offset of each stream, with uncommitted entries. Checked and changed under the monitor. */
     private final StreamTails tails;
@@ -80,6 +79,9 @@ public final class PrimaryLog {
 
     /** The rounds of calls that confirm reads and refills. Guarded by the monitor. */
     private final AckRounds rounds = new AckRounds();
+
+    /** Of the last entry; 0 if there is none. Guarded by the monitor. */
+    private long lastTimestamp;
 
     /** Set when the node stops; no append or read is accepted afterwards. Guarded by the monitor. */
     private boolean closed;
@@ -95,10 +97,9 @@ public final class PrimaryLog {
      *
      * @param url of this primary, sent to the secondaries
      * @param maxWaiting how many appends may wait at one time for each number of nodes
-     * @param keys how long idempotency keys are remembered
      * @param maxStreams how many names of streams there may be
      */
-    public record Settings(URI url, int maxWaiting, IdempotencyWindow.Limits keys, int maxStreams) {}
+    public record Settings(URI url, int maxWaiting, int maxStreams) {}
 
     /**
      * Creates a log without an epoch, which accepts no appends until {@link #start}.
@@ -108,8 +109,7 @@ public final class PrimaryLog {
      * @param pending receives acknowledgements from this object alone
      * @param reads used by this object alone
      * @param streams of committed entries
-     * @param clock measures the age of idempotency keys
-     * @param background reads idempotency keys from the log, which may take seconds
+     * @param keyIndex holds the older idempotency keys
      */
     public PrimaryLog(
             Log log,
@@ -117,9 +117,9 @@ public final class PrimaryLog {
             PendingAppends pending,
             PendingReads reads,
             NamedStreams streams,
+            UsedKeys.Place keyIndex,
             Settings settings,
-            Clock clock,
-            Executor background) {
+            Clock clock) {
         this.log = log;
         this.identity = identity;
         this.pending = pending;
@@ -127,8 +127,7 @@ public final class PrimaryLog {
         this.settings = settings;
         this.tails = new StreamTails(streams, settings.maxStreams());
         this.clock = clock;
-        this.window = new IdempotencyWindow(settings.keys());
-        this.keys = new KeyReader(log, window, clock, background);
+        this.keys = new UsedKeys(log, pending::committed, this::logId, keyIndex, clock);
     }
 
     // --- Appends
@@ -153,9 +152,6 @@ public final class PrimaryLog {
      *     stored
      */
     public Append.Accepted append(Append append, long deadlineMs, Optional<Epoch> only) {
-        if (!append.key().isEmpty()) {
-            keys.prepare(append.key());
-        }
         try {
             return lookUpAndAccept(append, deadlineMs, only);
         } catch (RequestRefusedException e) {
@@ -167,19 +163,22 @@ public final class PrimaryLog {
         }
     }
 
-    /** Asks the index of streams without the monitor, because the index may wait for the disk. */
+    /** Asks the indexes without the monitor, because they may wait for the disk. */
     private Append.Accepted lookUpAndAccept(Append append, long deadlineMs, Optional<Epoch> only) {
         StreamTails.Lookup streams = tails.lookUp(append.streams());
+        Optional<UsedKeys.Lookup> key = append.key().isEmpty()
+                ? Optional.empty()
+                : Optional.of(keys.lookUp(new KeyedAppend(append.key(), append.since(), append.messages(), append.streams().names())));
         synchronized (this) {
-            if (!tails.isOutdated(streams)) {
-                return accept(append, streams, deadlineMs, only);
+            if (!tails.isOutdated(streams) && key.filter(keys::isOutdated).isEmpty()) {
+                return accept(append, streams, key, deadlineMs, only);
             }
         }
         return tails.pinned(() -> lookUpAndAccept(append, deadlineMs, only));
     }
 
     /** The steps of an append. Called under the monitor, so a condition still holds when the entries are written. */
-    private Append.Accepted accept(Append append, StreamTails.Lookup streams, long deadlineMs, Optional<Epoch> only) {
+    private Append.Accepted accept(Append append, StreamTails.Lookup streams, Optional<UsedKeys.Lookup> key, long deadlineMs, Optional<Epoch> only) {
         // Check that this node accepts the append.
         requireAccepting(append, only);
         Epoch epoch = current.id();
@@ -187,16 +186,9 @@ public final class PrimaryLog {
 
         // Check the key before the conditions. An append that expected the end 7 has itself moved the end to 8, and
         // its repetition must succeed.
-        long nowMs = clock.nowMs();
-        KeyedAppend keyed = new KeyedAppend(
-                append.key(),
-                append.since(),
-                append.messages(),
-                append.streams().names());
-        boolean hasKey = !append.key().isEmpty();
-        Optional<IdempotencyWindow.Known> earlier = hasKey ? window.find(keyed, log.end(), nowMs) : Optional.empty();
+        Optional<EarlierAppend> earlier = key.flatMap(keys::decide);
         if (earlier.isPresent()) {
-            IdempotencyWindow.Known known = earlier.get();
+            EarlierAppend known = earlier.get();
             return new Append.Accepted(epoch, known.timestamp(), pending.await(known.last(), w, deadlineMs));
         }
 
@@ -209,19 +201,24 @@ public final class PrimaryLog {
         }
 
         // Append. The entries are not durable yet, unless the log is in memory.
-        long timestamp = clock.wallClockMs();
+        long timestamp = nextTimestamp();
         long first = log.append(epoch.number(), timestamp, labels(append, streams), append.messages());
         long last = first + append.messages().size() - 1;
         tails.appended(append.streams(), streams, first);
-        if (hasKey) {
-            window.add(keyed, first, timestamp, nowMs);
-        }
+        key.ifPresent(used -> keys.add(used, last));
+        lastTimestamp = timestamp;
         pending.appended(first, last + 1);
         current.traced().add(last, append.trace());
         pending.forced(log.durable()); // counts the entries only if the log is in memory
 
         // Register the waiter. The methods force() and acknowledge() complete it once w nodes hold the last entry.
         return new Append.Accepted(epoch, timestamp, pending.await(last, w, deadlineMs));
+    }
+
+    /** Reads by time halve the log, so timestamps must not fall. But a clock that was far ahead must not stop them for long. */
+    private long nextTimestamp() {
+        long nowMs = clock.wallClockMs();
+        return lastTimestamp > nowMs + MAX_AHEAD_MS ? nowMs : Math.max(nowMs, lastTimestamp);
     }
 
     private void requireAccepting(Append append, Optional<Epoch> only) {
@@ -276,20 +273,22 @@ public final class PrimaryLog {
         }
     }
 
-    /**
-     * On a secondary, reads the idempotency keys of committed entries, so that few are left to read when this node
-     * becomes the primary. Call it regularly.
-     */
+    /** As {@link UsedKeys#follow}. */
     public void followKeys() {
-        long incarnation = log.incarnation();
-        long end = log.end(); // read first: the committed offset of an earlier log may be higher
-        long committed = Math.min(end, pending.committed());
         synchronized (this) {
-            if (current == null) {
-                window.require(log.start(), committed, incarnation);
-            }
+            keys.noteCommitted();
         }
-        keys.wake();
+        keys.follow();
+    }
+
+    /** Returns whether the index of idempotency keys cannot be saved or read. Does not wait. */
+    public boolean isKeyIndexFailing() {
+        return keys.isIndexFailing();
+    }
+
+    /** As {@link UsedKeys#lag}. */
+    public long unindexedKeys() {
+        return keys.lag();
     }
 
     // --- Replication
@@ -613,8 +612,7 @@ public final class PrimaryLog {
 
     /**
      * Starts an epoch with the present entries of the log, whichever epoch wrote them. They are forced first, because
-     * an interrupted copy may have left some that are not durable. An earlier epoch ends first. Appends with an
-     * idempotency key are refused until the keys of these entries have been read in the background.
+     * an interrupted copy may have left some that are not durable. An earlier epoch ends first.
      *
      * <p>Meanwhile the caller keeps other writers away from the log. It has already truncated an incomplete append.
      *
@@ -629,12 +627,12 @@ public final class PrimaryLog {
             stepDown("This primary started another epoch while this append waited");
             long incarnation = log.incarnation();
             log.force();
+            Records last = log.read(Math.max(log.start(), log.end() - 1), 1, 1);
             identity.update(before -> started(before, next));
-            start(next, incarnation);
+            start(next, incarnation, last.isEmpty() ? 0 : last.timestampAt(last.first()));
         } finally {
             changing.unlock();
         }
-        keys.wake();
     }
 
     private Identity started(Identity before, ElectionResult next) {
@@ -656,7 +654,7 @@ public final class PrimaryLog {
         return keepsEntries ? started.committed(pending.committed()) : started;
     }
 
-    private synchronized void start(ElectionResult next, long incarnation) {
+    private synchronized void start(ElectionResult next, long incarnation, long timestamp) {
         if (!identity.load().isOf(next.currentEpoch())) {
             throw new IllegalStateException(
                     "This node followed another epoch before " + next.currentEpoch() + " started");
@@ -664,7 +662,8 @@ public final class PrimaryLog {
         PrimaryEpoch started = new PrimaryEpoch(next, new Member(settings.url()), log.end(), incarnation);
         Members members = next.members();
         // Keys and conditions apply to all entries below the start, whichever epoch wrote them.
-        window.require(log.start(), started.start(), incarnation);
+        keys.start(started.start());
+        lastTimestamp = timestamp;
         tails.start(started.start());
         rounds.start(started.others(), members.version().counter() > 0);
         pending.start(started.others(), List.copyOf(members.learners().keySet()));
@@ -758,7 +757,7 @@ public final class PrimaryLog {
 
     private Runnable clear(String why) {
         current = null;
-        window.release(pending.committed()); // the next primary may replace uncommitted entries
+        keys.end();
         return withReads(pending.fail(InDoubtException.ofAppend(why)), "This node is no longer the primary");
     }
 
@@ -791,7 +790,7 @@ public final class PrimaryLog {
             log.clear();
             pending.startOver();
             identity.update(before -> started(before, next));
-            start(next, log.incarnation());
+            start(next, log.incarnation(), 0);
             establish();
             return next.currentEpoch();
         } finally {
@@ -816,6 +815,7 @@ public final class PrimaryLog {
                     "The node is stopping");
         }
         answers.run();
+        keys.close();
         return waiting;
     }
 

@@ -95,8 +95,7 @@ public record NodeConfig(
      * @param backoffCapMs the upper bound of every delay after a failure, in milliseconds
      * @param idleProbeMs how long replication to a secondary may be idle before the primary asks for its offset, in
      *     milliseconds; below half of the election time-out
-     * @param idempotencyEntries an idempotency key is remembered while its entries are among this many last entries
-     *     of the log
+     * @param idempotencyEntries how many idempotency keys gather on the heap before they are written to their index
      * @param idempotencyMs how long an idempotency key is remembered, in milliseconds
      * @param maxReaders how many readers may wait for entries at the same time
      * @param maxReadWaitMs how long one request may wait for entries, in milliseconds

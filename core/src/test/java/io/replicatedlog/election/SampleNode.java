@@ -1,4 +1,6 @@
 package io.replicatedlog.election;
+import io.replicatedlog.streams.MemoryStore;
+import io.replicatedlog.idempotency.UsedKeys;
 
 import static io.replicatedlog.election.SampleMembers.LOG;
 import static io.replicatedlog.election.SampleMembers.member;
@@ -11,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
-import io.replicatedlog.idempotency.IdempotencyWindow;
+import io.replicatedlog.idempotency.KeyLimits;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
@@ -122,10 +124,7 @@ final class SampleNode {
                 pending,
                 new PendingReads(100, Runnable::run),
                 SampleStreams.of(log, committed),
-                new PrimaryLog.Settings(
-                        self.url(), 100, new IdempotencyWindow.Limits(100, 100_000), SampleStreams.MOST),
-                time,
-                Runnable::run);
+                new UsedKeys.Place(new MemoryStore(), new KeyLimits(100, 100_000), Runnable::run), new PrimaryLog.Settings(self.url(), 100, SampleStreams.MOST), time);
         replica = new Replica(
                 log,
                 identity,

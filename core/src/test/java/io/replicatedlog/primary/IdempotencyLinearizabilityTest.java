@@ -1,8 +1,10 @@
 package io.replicatedlog.primary;
+import io.replicatedlog.streams.MemoryStore;
+import io.replicatedlog.idempotency.UsedKeys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.idempotency.IdempotencyWindow;
+import io.replicatedlog.idempotency.KeyLimits;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Members;
@@ -27,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Concurrent repeated appends and appends with an expected end are linearizable, also while the keys of an earlier
- * epoch are still being read.
+ * Concurrent repeated appends and appends with an expected end are linearizable, also while their keys
+ * move into the index.
  */
 @Tag("exhaustive")
 @Param(name = "key", gen = IntGen.class, conf = "1:2")
@@ -50,9 +52,7 @@ public class IdempotencyLinearizabilityTest {
             SampleNodes.pending(1),
             new PendingReads(0, Runnable::run),
             SampleStreams.of(log, new CommittedOffset(0)),
-            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(3, 1_000), SampleStreams.MOST),
-            new ManualTime(),
-            reading::set);
+            new UsedKeys.Place(new MemoryStore(), new KeyLimits(1, 1_000), reading::set), new PrimaryLog.Settings(URL, 10, SampleStreams.MOST), new ManualTime());
 
     public IdempotencyLinearizabilityTest() {
         log.append(1, 0, "key1".getBytes(UTF_8), List.of("message1".getBytes(UTF_8)));

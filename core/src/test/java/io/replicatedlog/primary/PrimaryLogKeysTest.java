@@ -62,23 +62,23 @@ class PrimaryLogKeysTest {
     }
 
     @Test
-    void shouldForgetAKeyAfterItsEntriesOrItsTime() {
+    void shouldKeepAKeyForItsTimeHoweverManyEntriesFollow() {
         node.append(keyed("k", 1, "a"));
-        for (int i = 0; i < 3; i++) {
-            node.append("other", 1);
-        }
+        fill(40);
         node.time.advance(1_000);
         assertThat(node.append(keyed("k", 1, "a")).join().offset()).isZero();
         node.time.advance(1);
-        assertThat(node.append(keyed("k", 1, "a")).join().offset())
-                .as("too old")
-                .isEqualTo(4);
-        for (int i = 0; i < 4; i++) {
-            node.append("other", 1);
+        assertThat(node.append(keyed("k", 1, "a")).join().offset()).as("too old").isEqualTo(41);
+        fill(40);
+        assertThat(node.append(keyed("k", 1, "a")).join().offset()).isEqualTo(41);
+    }
+
+    /** Commits appends with other keys. */
+    private void fill(int appends) {
+        for (int i = 0; i < appends; i++) {
+            node.append(keyed("other" + log.end(), 1, "a"));
+            node.acknowledge(1, node.primary.currentEpoch().orElseThrow(), log.end());
         }
-        assertThat(node.append(keyed("k", 1, "a")).join().offset())
-                .as("too many since")
-                .isEqualTo(9);
     }
 
     @Test
@@ -103,24 +103,9 @@ class PrimaryLogKeysTest {
 
         assertThat(node.append(keyed("whole", 1, "a", "b", "c", "d")).join().offset())
                 .isEqualTo(9);
-        assertThat(node.append(keyed("long", 1, "c", "d", "e", "f")).join().offset())
-                .isEqualTo(13);
+        assertThatThrownBy(() -> node.append(keyed("long", 1, "c", "d", "e", "f"))).hasMessageContaining("6 other messages from offset 0");
     }
 
-    /** The key counts while the last entry of its append is among the remembered ones. */
-    @Test
-    void shouldReadTheKeyOfAnAppendThatStartsBeforeTheWindow() {
-        node.append(keyed("long", 1, "a", "b", "c", "d", "e", "f"));
-        node.append("other", 1);
-
-        node.establish(SECOND);
-
-        assertThat(node.append(keyed("long", 1, "a", "b", "c", "d", "e", "f"))
-                        .join()
-                        .offset())
-                .isEqualTo(5);
-        assertThat(log.end()).isEqualTo(7);
-    }
 
     /** An established epoch commits all entries that it started with, so their keys count like any other. */
     @Test
@@ -176,20 +161,17 @@ class PrimaryLogKeysTest {
 
     @Test
     void shouldRefuseARepeatedAppendWhoseKeyMayBeForgotten() {
-        node.append("before", 1);
-        node.append(keyed("k", 1, "a"));
-        for (int i = 0; i < 5; i++) {
-            node.append("other", 1);
-        }
+        fill(12);
+        node.primary.followKeys();
+        node.time.advance(1_001);
+        node.primary.followKeys();
 
-        assertForgotten(repeated(keyed("k", 1, "a"), 1));
+        assertForgotten(repeated(keyed("other1", 1, "a"), 1));
         assertForgotten(repeated(keyed("unknown", 1, "a"), 0));
-        assertThat(log.end()).isEqualTo(7);
-        assertThat(node.append(repeated(keyed("unknown", 1, "a"), 2)).join().offset())
-                .as("all keys behind the forgotten one are known")
-                .isEqualTo(7);
-        assertThat(node.append(repeated(keyed("unknown", 1, "a"), 2)).join().offset())
-                .isEqualTo(7);
+        assertThat(node.append(repeated(keyed("unknown", 1, "a"), 12)).join().offset())
+                .as("all keys behind the forgotten ones are known")
+                .isEqualTo(12);
+        assertThat(node.append(repeated(keyed("unknown", 1, "a"), 12)).join().offset()).isEqualTo(12);
     }
 
     /** Messages without a key leave no key to forget. */
@@ -214,18 +196,16 @@ class PrimaryLogKeysTest {
 
     @Test
     void shouldRefuseAKeyThatItHasNotReadAfterAFailover() {
-        for (int i = 0; i < 6; i++) {
-            node.append(keyed("k" + i, 1, "a"));
-        }
+        fill(6);
+        node.time.advance(1_001);
+        fill(6);
+        SamplePrimary next = node.another(0).establish(SECOND);
 
-        SamplePrimary next = new SamplePrimary(log).establish(SECOND);
-
-        assertForgotten(next, repeated(keyed("k1", 1, "a"), 1));
-        assertThat(next.append(repeated(keyed("k2", 1, "a"), 1)).join().offset())
+        assertForgotten(next, repeated(keyed("other1", 1, "a"), 1));
+        assertThat(next.append(repeated(keyed("other6", 1, "a"), 1)).join().offset())
                 .as("a known key counts although others were forgotten")
-                .isEqualTo(2);
-        assertThat(next.append(repeated(keyed("new", 1, "a"), 2)).join().offset())
                 .isEqualTo(6);
+        assertThat(next.append(repeated(keyed("new", 1, "a"), 6)).join().offset()).isEqualTo(12);
     }
 
     @Test
@@ -239,11 +219,11 @@ class PrimaryLogKeysTest {
     }
 
     @Test
-    void shouldForgetTheKeysOfTrimmedEntriesAfterAFailover() {
+    void shouldForgetTheKeysOfTrimmedEntries() {
         node.append(keyed("k", 1, "a"));
         node.append("other", 1);
         log.trim(1);
-        assertThat(node.append(repeated(keyed("k", 1, "a"), 0)).join().offset()).isZero();
+        assertForgotten(repeated(keyed("k", 1, "a"), 0));
 
         node.establish(SECOND);
 
@@ -265,9 +245,10 @@ class PrimaryLogKeysTest {
         for (int i = 0; i < 6; i++) {
             node.append("other", 1);
         }
+        log.trim(1);
         assertForgotten(repeated(keyed("k", 1, "a"), 6));
         assertForgotten(repeated(keyed("k", 1, "a"), 8));
-        assertThat(node.append(repeated(keyed("new", 1, "a"), 7)).join().offset())
+        assertThat(node.append(repeated(keyed("k", 1, "a"), 7)).join().offset())
                 .isEqualTo(7);
     }
 

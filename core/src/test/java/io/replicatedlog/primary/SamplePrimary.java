@@ -1,11 +1,13 @@
 package io.replicatedlog.primary;
+import io.replicatedlog.streams.MemoryStore;
+import io.replicatedlog.idempotency.UsedKeys;
 
 import static io.replicatedlog.primary.SampleNodes.nodeId;
 import static io.replicatedlog.primary.SampleNodes.secondary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.heartbeat.NodeIds;
-import io.replicatedlog.idempotency.IdempotencyWindow;
+import io.replicatedlog.idempotency.KeyLimits;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
@@ -41,9 +43,10 @@ public final class SamplePrimary {
     public static final Epoch SECOND = new Epoch(LOG_ID, 2);
     static final int MAX_WAITING = 3;
     static final int MAX_READS = 4;
-    static final IdempotencyWindow.Limits REMEMBERED = new IdempotencyWindow.Limits(4, 1_000);
+    static final KeyLimits REMEMBERED = new KeyLimits(4, 1_000);
 
-    public final ManualTime time = new ManualTime();
+    public final ManualTime time;
+    private final KeyLimits limits;
     final PendingAppends pending;
 
     /** Runs the callbacks of linearizable reads. */
@@ -67,11 +70,17 @@ public final class SamplePrimary {
         this(log, identity, REMEMBERED);
     }
 
-    public SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys) {
+    public SamplePrimary(Log log, IdentityStore identity, KeyLimits keys) {
         this(log, identity, keys, MAX_WAITING);
     }
 
-    SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys, int maxWaiting) {
+    SamplePrimary(Log log, IdentityStore identity, KeyLimits keys, int maxWaiting) {
+        this(log, identity, new UsedKeys.Place(new MemoryStore(), keys, Runnable::run), maxWaiting, new ManualTime());
+    }
+
+    public SamplePrimary(Log log, IdentityStore identity, UsedKeys.Place keys, int maxWaiting, ManualTime time) {
+        this.time = time;
+        this.limits = keys.limits();
         this.log = log;
         this.identity = identity;
         this.committed = new CommittedOffset(identity.load().committed());
@@ -82,9 +91,7 @@ public final class SamplePrimary {
                 pending,
                 new PendingReads(MAX_READS, answers),
                 SampleStreams.of(log, committed),
-                new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST),
-                time,
-                Runnable::run);
+                keys, new PrimaryLog.Settings(URL, maxWaiting, SampleStreams.MOST), time);
     }
 
     /**
@@ -115,6 +122,13 @@ public final class SamplePrimary {
     private void handOver(Runnable call) {
         handedOver++;
         call.run();
+    }
+
+    /** Another node with the same log, whose wall clock is so far ahead of this one's when it starts. */
+    public SamplePrimary another(long aheadMs) {
+        ManualTime own = new ManualTime();
+        own.setWallClock(time.wallClockMs() + aheadMs);
+        return new SamplePrimary(log, IdentityStore.inMemory(new UUID(8, 2)), new UsedKeys.Place(new MemoryStore(), limits, Runnable::run), MAX_WAITING, own);
     }
 
     /** Starts an epoch that needs no followers, and establishes it. */

@@ -179,7 +179,7 @@ final class AppendingClient {
             if (isConflict.test(failure)) {
                 attempt.conflicted(arrival);
             } else {
-                failed(attempt, failure);
+                failed(node, attempt, failure);
             }
         };
         try {
@@ -199,12 +199,15 @@ final class AppendingClient {
         }
     }
 
-    private void failed(Attempt attempt, Throwable failure) {
+    private void failed(Node node, Attempt attempt, Throwable failure) {
         Reason reason = failure instanceof RequestRefusedException refused ? refused.reason() : null;
         run.invariants.check(() -> assertThat(reason)
                 .as("the refusal of an append whose key has only one list of messages")
                 .isNotEqualTo(Reason.KEY_REUSED));
         if (reason == Reason.KEY_FORGOTTEN) {
+            run.invariants.check(() -> assertThat(node.isUp() ? node.log().start() : 1)
+                    .as("the start of the log of %s, which has forgotten a key before its time", node)
+                    .isPositive());
             attempt.giveUp();
         } else if (failure instanceof StorageException) {
             attempt.unknown();

@@ -38,6 +38,7 @@ final class NodeFactory {
     private static final IndexLimits INDEX = new IndexLimits(4, 50, Long.MAX_VALUE, 5, 200);
 
     final FaultyStore streamIndex = new FaultyStore();
+    final FaultyStore keyIndex = new FaultyStore();
 
     /** Settings of a directed test, which override the drawn ones. */
     final Map<String, Object> given = new HashMap<>();
@@ -111,7 +112,7 @@ final class NodeFactory {
         settings.put("replicatedlog.max-held-back-entries", run.random.nextInt(20));
         settings.put("replicatedlog.backoff-base-ms", run.pace.backoffBaseMs());
         settings.put("replicatedlog.backoff-cap-ms", run.pace.backoffCapMs());
-        settings.put("replicatedlog.idempotency-entries", 20); // so low that clients often repeat a forgotten key
+        settings.put("replicatedlog.idempotency-entries", 3); // so low that most retries need the store
         settings.put("replicatedlog.idempotency-ms", Integer.MAX_VALUE);
         settings.put("replicatedlog.erase-period-ms", run.kind.erases() ? 100 + run.random.nextInt(1_500) : 60_000);
         if (run.kind == Kind.SHARED) {
@@ -128,6 +129,15 @@ final class NodeFactory {
                 .read();
     }
 
+    /** The state of an index after a crash. */
+    private static void harm(FaultyStore index, int fate, int lostWrites) {
+        switch (fate) {
+            case 0 -> index.clear();
+            case 1 -> index.damage();
+            default -> index.loseLastWrites(lostWrites);
+        }
+    }
+
     /** Lets other tasks run while the node writes as a secondary or a candidate. */
     private ReplicatedLogNode.Stores stores() {
         return new ReplicatedLogNode.Stores() {
@@ -138,12 +148,16 @@ final class NodeFactory {
 
             @Override
             public SortedStore streamIndex() {
-                switch (run.random.nextInt(8)) {
-                    case 0 -> streamIndex.clear();
-                    case 1 -> streamIndex.damage();
-                    default -> streamIndex.loseLastWrites(run.random.nextInt(3));
-                }
+                int fate = run.random.nextInt(8);
+                int lostWrites = fate > 1 ? run.random.nextInt(3) : 0;
+                harm(streamIndex, fate, lostWrites);
+                harm(keyIndex, 7 - fate, 2 * lostWrites);
                 return streamIndex;
+            }
+
+            @Override
+            public SortedStore keyIndex() {
+                return keyIndex;
             }
 
             @Override

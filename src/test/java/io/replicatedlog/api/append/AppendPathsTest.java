@@ -191,11 +191,11 @@ class AppendPathsTest {
     void shouldSkipTheLinesBehindOneThatMustBeRepeated(String members, String outcomes) {
         cluster = new SampleCluster(Map.of(
                 "replicatedlog.max-streams", "1",
-                "replicatedlog.idempotency-entries", "2",
+                "replicatedlog.idempotency-ms", "5000",
                 "replicatedlog.max-waiting-appends", outcomes.endsWith("skipped") ? "1" : "9"));
-        Stream.of("old", "older", "first")
-                .forEach(key ->
-                        send(Way.PRIMARY, request("streams/first", "{'message':'0'}", "Idempotency-Key: " + key)));
+        send(Way.PRIMARY, request("streams/first", "{'message':'0'}", "Idempotency-Key: k"));
+        cluster.time.advance(5_001);
+        send(Way.PRIMARY, request("streams/first", "{'message':'0'}", "Idempotency-Key: first"));
         cluster.cutOff(cluster.third);
         cluster.primary.post(request("append", "{'message':'waits','w':3}", ""));
         String lines = fill("~{'message':'m'," + members + "}\n{'message':'m','w':1}", "");
@@ -255,8 +255,9 @@ class AppendPathsTest {
     @ParameterizedTest
     @EnumSource
     void shouldRefuseARepeatWhoseKeyMayBeForgotten(Way way) {
-        start("replicatedlog.idempotency-entries", "1");
-        Stream.of("a", "b", "c").forEach(key -> send(Way.PRIMARY, request("append", PLAIN, "Idempotency-Key: " + key)));
+        start("replicatedlog.idempotency-ms", "1000");
+        send(Way.PRIMARY, request("append", PLAIN, "Idempotency-Key: a"));
+        cluster.time.advance(1_001);
         String repeat = "Idempotency-Key: a & Idempotency-Since: 0";
 
         assertThat(Stream.of(

@@ -1,4 +1,5 @@
 package io.replicatedlog.log;
+import java.nio.ByteBuffer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -84,12 +85,17 @@ public record Entry(
 
     /** The key of an erased entry, by which a repeated append is still recognized. No client's key has its first character. */
     public static String fingerprint(String key) {
-        if (key.isEmpty() || isFingerprint(key)) {
-            return key;
-        }
+        return key.isEmpty() || isFingerprint(key) ? key : FINGERPRINT + Base64.getEncoder().encodeToString(digest(key));
+    }
+
+    /** A hash that a key shares with its fingerprint. */
+    public static long keyHash(String key) {
+        return ByteBuffer.wrap(isFingerprint(key) ? Base64.getDecoder().decode(key.substring(FINGERPRINT.length())) : digest(key)).getLong();
+    }
+
+    private static byte[] digest(String key) {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8));
-            return FINGERPRINT + Base64.getEncoder().encodeToString(Arrays.copyOf(hash, FINGERPRINT_BYTES));
+            return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8)), FINGERPRINT_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("Every Java platform has SHA-256", e);
         }

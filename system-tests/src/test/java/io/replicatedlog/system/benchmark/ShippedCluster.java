@@ -89,6 +89,14 @@ final class ShippedCluster implements Contender {
                 .requestsPerSecond();
     }
 
+    LogClient client(int node) {
+        return clients.get(node);
+    }
+
+    Path data(int node) {
+        return nodes.get(node).data();
+    }
+
     String url(int node) {
         return urls.get(node);
     }

@@ -1,4 +1,5 @@
 package io.replicatedlog.system.benchmark;
+import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -131,6 +132,28 @@ final class Wrk {
                   return wrk.format('%s', string.format([[%s]], number), nil, string.format([[%s]], number, number))
                 end
                 """, bound - 1, json.isEmpty() ? "GET" : "POST", path, json));
+    }
+
+    /**
+     * Appends messages of 100 bytes, each with a new idempotency key.
+     *
+     * @param lines of each request to {@code /appends}; 0 for single appends
+     */
+    static Result keyed(String url, int connections, int seconds, int lines) {
+        return run(url, connections, seconds, String.format(Locale.ROOT, """
+                local threads, count, lines, message = 0, 0, %d, string.rep('x', 100)
+                function setup(thread) threads = threads + 1; thread:set('prefix', '%s-' .. threads .. '-') end
+                local function key() count = count + 1; return prefix .. count end
+                function request()
+                  if lines == 0 then
+                    local headers = {['Content-Type'] = 'application/json', ['Idempotency-Key'] = key()}
+                    return wrk.format('POST', '/api/v1/append', headers, '{"message":"' .. message .. '"}')
+                  end
+                  local body = {}
+                  for i = 1, lines do body[i] = '{"key":"' .. key() .. '","message":"' .. message .. '"}\\n' end
+                  return wrk.format('POST', '/api/v1/appends', {['Content-Type'] = 'application/x-ndjson'}, table.concat(body))
+                end
+                """, lines, UUID.randomUUID()));
     }
 
     private static Result run(String url, int connections, int seconds, String lua) {

@@ -1,4 +1,5 @@
 package io.replicatedlog.system.operation;
+import java.nio.file.Files;
 
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -113,15 +114,15 @@ class SettingsIT {
     }
 
     @Test
-    void shouldForgetKeysAfterThreeEntries() {
+    void shouldMoveKeysToTheDiskAfterThreeOfThem() {
         long first = appendWithKey("a-key");
-        assertThat(appendWithKey("a-key")).isEqualTo(first);
 
         for (int i = 0; i < 3; i++) {
-            primary.append("later", 1);
+            appendWithKey("later-" + i);
         }
 
-        assertThat(appendWithKey("a-key")).isEqualTo(first + 4);
+        await().until(() -> Files.exists(cluster.primary().data().resolve("key-index/CURRENT")));
+        assertThat(appendWithKey("a-key")).isEqualTo(first);
     }
 
     private long appendWithKey(String key) {

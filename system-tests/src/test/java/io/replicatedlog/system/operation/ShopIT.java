@@ -192,14 +192,14 @@ class ShopIT {
 
     @Test
     @Order(4)
-    void shouldSendOldRowsOfTheOutboxOnceAfterTheLogHasForgottenTheirKeys() throws Exception {
+    void shouldSendOldRowsOfTheOutboxOnceAfterManyOtherMessages() throws Exception {
         AppendOptions plain = new AppendOptions();
         String key = UUID.randomUUID().toString();
         log.stream("report")
                 .append("sent", plain.key(key))
                 .toCompletableFuture()
                 .join();
-        for (int i = 0; i < 11; i++) { // the log remembers the keys of 100,000 entries
+        for (int i = 0; i < 11; i++) {
             log.appendAll(Collections.nCopies(10_000, "x"), plain)
                     .toCompletableFuture()
                     .join();

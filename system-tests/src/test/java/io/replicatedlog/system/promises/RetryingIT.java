@@ -59,14 +59,16 @@ class RetryingIT extends SharedCluster.HealedBeforeEach {
         assertThat(primary.end()).isEqualTo(end);
     }
 
-    /** Another client appends more entries than the log remembers keys for. */
     @Test
-    void shouldRefuseARetriedAppendWhoseKeyMayBeForgotten() {
-        appendMoreThanTheLogRemembers(); // the primary ignores an offset that an earlier test's log may have had
+    void shouldKnowAKeyBehindManyMessagesUntilItIsTrimmed() {
+        appendManyMessages(); // the primary ignores an offset that an earlier test's log may have had
         long known = primary.end();
         long offset = append("pushed-out", "{\"message\":\"once\"}").offset();
-        appendMoreThanTheLogRemembers();
+        appendManyMessages();
         long end = primary.end();
+        assertThat(append("pushed-out", "{\"message\":\"once\"}").offset()).isEqualTo(offset);
+
+        assertThat(primary.post("/api/v1/trim", "{\"before\":" + (offset + 1) + "}").status()).isEqualTo(200);
 
         for (LogClient node : List.of(primary, cluster.secondary(1).client())) {
             Answer again = node.send(repeated(node, "pushed-out", Long.toString(known)));
@@ -141,7 +143,7 @@ class RetryingIT extends SharedCluster.HealedBeforeEach {
         assertThat(answers).filteredOn(answer -> answer.status() == 412).hasSize(19);
     }
 
-    private void appendMoreThanTheLogRemembers() {
+    private void appendManyMessages() {
         String bulk = LogClient.bulk("of another client", 10_000, 2);
         for (int i = 0; i < 11; i++) {
             assertThat(primary.post("/api/v1/append", bulk).status()).isEqualTo(200);

@@ -48,7 +48,7 @@ class TrueAnswersIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int MAX_STREAMS = 30;
-    private static final int KEYS = 500;
+    private static final int YOUNG_ENTRIES = 500;
     private static final String OTHER_LOG = new UUID(1, 1).toString();
     private static final String ERASE = "POST /api/v1/erase";
     private static final String TRIM = "POST /api/v1/trim";
@@ -82,7 +82,7 @@ class TrueAnswersIT {
             new Row("nothing-to-erase", ERASE, "{\"streams\":\"customer-17\"}"),
             new Row("cannot-erase", ERASE, "{\"streams\":\"audit\"}"),
             new Row("beyond-committed", ERASE, "{\"offset\":999999}"),
-            new Row("cannot-trim", TRIM, "{\"before\":" + KEYS + "}"),
+            new Row("cannot-trim", TRIM, "{\"before\":" + YOUNG_ENTRIES + "}"),
             new Row("beyond-committed", TRIM, "{\"before\":999999}"),
             new Row("beyond-committed", "GET /api/v1/backup?from=999999", ""),
             new Row("members-unchanged", "POST /api/v1/cluster/nodes", "{\"url\":\"STRANGER\"}"),
@@ -124,17 +124,13 @@ class TrueAnswersIT {
                         "true",
                         "REPLICATEDLOG_KEEP",
                         "forever",
-                        "REPLICATEDLOG_IDEMPOTENCY_ENTRIES",
-                        Integer.toString(KEYS),
                         "REPLICATEDLOG_MAX_STREAMS",
                         Integer.toString(MAX_STREAMS)));
         cuts = new Cuts(cluster);
         Restore.run(TRIMMED_BACKUP, cluster.members.get(0).node().data());
         cluster.start();
         LogClient log = cluster.awaitPrimary().admin();
-        send(log, new Row(null, APPEND, "{\"message\":\"old\"}", "Idempotency-Key", "old"))
-                .join();
-        log.post("/api/v1/append", LogClient.bulk("pushes that key out", KEYS, "all"));
+        log.post("/api/v1/append", LogClient.bulk("too young to trim", YOUNG_ENTRIES, "all"));
         send(log, new Row(null, APPEND, "{\"message\":\"kept\"}", "Idempotency-Key", "used"))
                 .join();
         send(log, new Row(null, "POST /api/v1/ingest/account", "{}", "Idempotency-Key", "ingested"))

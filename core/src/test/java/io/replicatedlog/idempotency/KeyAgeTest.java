@@ -1,4 +1,6 @@
 package io.replicatedlog.idempotency;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.List;
 
 import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static io.replicatedlog.primary.SamplePrimary.NODE;
@@ -11,20 +13,19 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.SamplePrimary;
 import java.util.Optional;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lifetime of a key with right and wrong wall clocks. */
-class IdempotencyWindowTest {
+class KeyAgeTest {
 
     private static final long HOUR_MS = 3_600_000;
     private static final long DAY_MS = 24 * HOUR_MS;
 
     private final Log log = new InMemoryLog(1_000_000);
     private final SamplePrimary node = new SamplePrimary(
-                    log, IdentityStore.inMemory(NODE), new IdempotencyWindow.Limits(1_000, HOUR_MS))
+                    log, IdentityStore.inMemory(NODE), new KeyLimits(2, HOUR_MS))
             .establish(FIRST);
 
     @Test
@@ -73,13 +74,22 @@ class IdempotencyWindowTest {
         node.time.setWallClock(now + aheadMs);
         append("with the wrong clock");
 
-        SamplePrimary next = another();
-        next.time.setWallClock(next.time.wallClockMs() - aheadMs);
+        SamplePrimary next = node.another(-2 * aheadMs);
         next.establish(SECOND);
 
         assertThat(append(next, "early")).isZero();
         assertThat(append(next, "with the wrong clock")).isEqualTo(1);
         assertThat(log.end()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldKnowAllKeysOnAPrimaryThatStartsWithAClockFarAhead() {
+        append("early");
+        SamplePrimary next = node.another(400 * DAY_MS).establish(SECOND);
+
+        append(next, "with the wrong clock");
+
+        assertThat(append(next, "early")).isZero();
     }
 
     @Test
@@ -89,8 +99,7 @@ class IdempotencyWindowTest {
         append("half over");
         node.time.advance(HOUR_MS / 2 + 1);
         append("new");
-        SamplePrimary next = another();
-        next.time.setWallClock(node.time.wallClockMs());
+        SamplePrimary next = node.another(0);
         next.establish(SECOND);
 
         assertThat(append(next, "half over")).isEqualTo(1);
@@ -109,7 +118,7 @@ class IdempotencyWindowTest {
         append("behind");
         node.time.setWallClock(node.time.wallClockMs() + DAY_MS);
         append("late");
-        SamplePrimary next = another();
+        SamplePrimary next = node.another(0);
         next.establish(SECOND);
 
         assertThat(append(next, "behind")).isEqualTo(1);
@@ -118,8 +127,9 @@ class IdempotencyWindowTest {
     @Test
     void shouldMeasureTheAgeOfAKeyFromItsReadIfItIsUnknown() {
         append("early");
-        SamplePrimary next = another();
+        SamplePrimary next = node.another(0);
         next.establish(SECOND);
+        next.primary.followKeys();
 
         next.time.advance(HOUR_MS);
         assertThat(append(next, "early")).isZero();
@@ -156,11 +166,21 @@ class IdempotencyWindowTest {
         assertThat(log.end()).isEqualTo(2);
     }
 
-    /** Another node with the same log. */
-    private SamplePrimary another() {
-        return new SamplePrimary(
-                log, IdentityStore.inMemory(new UUID(8, 2)), new IdempotencyWindow.Limits(1_000, HOUR_MS));
+    /** The clock of the next primary is behind. */
+    @ParameterizedTest
+    @CsvSource({"5000, 0", "3600000, 0", "3600001, -3600001"})
+    void shouldLetNoTimestampFallUnlessTheLastIsFarAhead(long behindMs, long changeMs) {
+        long last = timestamp("early");
+        SamplePrimary next = node.another(-behindMs);
+        next.establish(SECOND);
+
+        append(next, "late");
+        next.time.setWallClock(next.time.wallClockMs() + (changeMs == 0 ? 1 : -1));
+        append(next, "later");
+
+        assertThat(List.of(log.read(1, 1, 1).timestampAt(1), log.read(2, 1, 1).timestampAt(2))).containsOnly(last + changeMs);
     }
+
 
     private long timestamp(String key) {
         return node.primary

@@ -1,4 +1,5 @@
 package io.replicatedlog.idempotency;
+import io.replicatedlog.streams.FaultyStore;
 
 import static io.replicatedlog.primary.SamplePrimary.LOG_ID;
 import static io.replicatedlog.primary.SamplePrimary.MEMBERS;
@@ -7,7 +8,6 @@ import static io.replicatedlog.primary.SamplePrimary.SECOND;
 import static io.replicatedlog.primary.SamplePrimary.URL;
 import static io.replicatedlog.primary.SamplePrimary.keyed;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.logging.Level.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -15,68 +15,58 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.ElectionResult;
 import io.replicatedlog.primary.ManualExecutor;
 import io.replicatedlog.primary.PendingReads;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.SampleNodes;
 import io.replicatedlog.reading.CommittedOffset;
-import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.ManualTime;
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A new primary accepts appends before it has read the used idempotency keys. */
-class KeyReaderTest {
+/** A primary stores no append with a key on a guess, and reads the keys while the log changes. */
+class UnavailableKeysTest {
 
     private static final Epoch THIRD = new Epoch(LOG_ID, 3);
 
     /** Enough entries for several pages. */
     private static final int ENTRIES = 2_500;
 
-    private final Log stored = new InMemoryLog(10_000_000);
+    private final Log stored = new InMemoryLog(100_000_000);
     private final CommittedOffset committed = new CommittedOffset(0);
     private final ManualExecutor background = new ManualExecutor();
+    private final FaultyStore store = new FaultyStore();
+    private final ManualTime time = new ManualTime();
     private Runnable beforeRead = () -> {};
-    private Runnable afterRead = () -> {};
     private final PrimaryLog primary = new PrimaryLog(
             interrupted(),
             IdentityStore.inMemory(NODE),
             SampleNodes.pending(3, committed),
             new PendingReads(1, Runnable::run),
             SampleStreams.of(new InMemoryLog(1), committed),
-            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(100_000, 1_000), SampleStreams.MOST),
-            new ManualTime(),
-            background);
+            new UsedKeys.Place(store, new KeyLimits(100, 1_000_000), background), new PrimaryLog.Settings(URL, 10, SampleStreams.MOST), time);
 
-    /** The log with hooks: a test runs the actions of another thread before or after the next read. */
+    /** The log with hooks: a test runs the actions of another thread before the next read. */
     private Log interrupted() {
         return (Log) Proxy.newProxyInstance(
                 Log.class.getClassLoader(), new Class<?>[] {Log.class}, (proxy, method, args) -> {
                     boolean isRead = method.getName().equals("read");
                     Runnable before = beforeRead;
-                    Runnable after = afterRead;
                     if (isRead) {
                         beforeRead = () -> {};
-                        afterRead = () -> {};
                         before.run();
                     }
                     try {
                         return method.invoke(stored, args);
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
-                    } finally {
-                        if (isRead) {
-                            after.run();
-                        }
                     }
                 });
     }
@@ -111,16 +101,81 @@ class KeyReaderTest {
     void shouldAcceptAppendsWithAKeyOnceAllKeysAreRead() {
         store(ENTRIES);
         establish(SECOND);
+        beforeRead = () -> time.advance(1_000);
 
         assertThat(append("")).isEqualTo(ENTRIES);
         assertRefused("key0");
-        assertRefused("new");
         background.run();
 
         assertThat(append("key0")).isZero();
         assertThat(append("key2499")).isEqualTo(2_499);
         assertThat(append("new")).isEqualTo(ENTRIES + 1);
         assertThat(append("new")).isEqualTo(ENTRIES + 1);
+    }
+
+    @Test
+    void shouldBuildADamagedIndexAgain() {
+        store(ENTRIES);
+        establish(SECOND);
+        assertThat(append("new")).isEqualTo(ENTRIES);
+
+        store.damage();
+
+        assertRefused("key0");
+        assertThat(append("key0")).isZero();
+        assertThat(append("new")).isEqualTo(ENTRIES);
+    }
+
+    @Test
+    void shouldRejectKeysWhileTheIndexCannotBeRead() {
+        store(ENTRIES);
+        establish(SECOND);
+        assertThat(append("key1")).isEqualTo(1);
+
+        store.setUnreadable(true);
+        assertRefused("key0");
+        assertRefused("key0");
+        assertThat(primary.isKeyIndexFailing()).isTrue();
+        store.setUnreadable(false);
+        time.advance(1_000);
+
+        assertThat(append("key0")).isZero();
+        assertThat(primary.isKeyIndexFailing()).isFalse();
+    }
+
+    @Test
+    void shouldKeepKeysOnTheHeapWhileTheIndexCannotBeSaved() {
+        store(ENTRIES);
+        store.setFull(true);
+        establish(SECOND);
+
+        assertThat(append("key0")).isZero();
+        assertThat(primary.isKeyIndexFailing()).isTrue();
+        store.setFull(false);
+        time.advance(1_000);
+        primary.followKeys();
+        background.run();
+
+        assertThat(primary.isKeyIndexFailing()).isFalse();
+        assertThat(append("key0")).isZero();
+    }
+
+    @Test
+    void shouldRejectNewKeysBeyondThoseThatTheHeapMayHold() {
+        establish(SECOND);
+        int most = new KeyLimits(100, 1).mostUnsaved();
+        for (int i = 0; i < most; i++) {
+            append("uncommitted" + i);
+        }
+
+        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> append("new")).reason())
+                .isEqualTo(Reason.TOO_MANY_WAITING);
+        assertThat(append("uncommitted0")).isZero();
+        committed.raise(most);
+        background.run();
+
+        assertThat(append("new")).isEqualTo(most);
+        assertThat(append("uncommitted0")).isZero();
     }
 
     @Test
@@ -147,77 +202,33 @@ class KeyReaderTest {
         assertThat(append("key1199")).as("trimmed, and another append").isEqualTo(ENTRIES);
     }
 
-    /** The first epoch reads entries that another primary replaces before the second one starts. */
     @Test
-    void shouldForgetKeysOfEntriesThatWereReplacedDuringTheRead() {
-        store(3);
-        committed.raise(1);
-        start(new Epoch(LOG_ID, 1), 2);
-        afterRead = () -> {
-            primary.stepDown("over");
-            stored.truncate(1);
-            stored.append(2, 0, "other".getBytes(UTF_8), List.of("message".getBytes(UTF_8)));
-            establish(THIRD);
-        };
-        background.run();
+    void shouldForgetTheKeysOfEntriesThatAnotherPrimaryHasReplaced() {
+        establish(new Epoch(LOG_ID, 1));
+        List.of("key0", "key1", "key2").forEach(this::append);
+        primary.stepDown("over");
+        stored.truncate(1);
+        stored.append(2, 0, "other".getBytes(UTF_8), List.of("message".getBytes(UTF_8)));
+
+        establish(THIRD);
 
         assertThat(append("key0")).isZero();
         assertThat(append("other")).isEqualTo(1);
         assertThat(append("key1")).as("the entry was replaced").isEqualTo(2);
     }
 
-    private void start(Epoch currentEpoch, int followersNeeded) {
-        primary.start(new ElectionResult(currentEpoch, MEMBERS, followersNeeded, false));
-    }
-
     @Test
     void shouldReadNoKeysAgainIfItHasFollowedTheLog() {
         store(ENTRIES);
-        committed.raise(ENTRIES);
+        establish(SECOND);
+        primary.stepDown("over");
         primary.followKeys();
         background.run();
+        establish(THIRD);
 
-        establish(SECOND);
+        beforeRead = () -> time.advance(1_000);
 
-        assertThat(background.size()).isZero();
-        assertThat(append("key7")).isEqualTo(7);
         assertThat(append("new")).isEqualTo(ENTRIES);
-    }
-
-    @Test
-    void shouldFollowOnlyCommittedEntries() {
-        store(3);
-        committed.raise(2);
-        primary.followKeys();
-        background.run();
-        stored.truncate(2);
-
-        establish(SECOND);
-        background.run();
-
-        assertThat(append("key1")).isEqualTo(1);
-        assertThat(append("key2")).as("the entry was truncated").isEqualTo(2);
-    }
-
-    @Test
-    void shouldLogAFailureOnceAndRetry() {
-        store(1);
-        try (LogLines lines = new LogLines(KeyReader.class)) {
-            Runnable fails = () -> {
-                throw StorageException.failed("The disk does not answer", new IOException("an I/O error"));
-            };
-            beforeRead = fails;
-            establish(SECOND);
-            background.run();
-            beforeRead = fails;
-            assertRefused("key0");
-            background.run();
-            assertThat(lines.at(WARNING)).singleElement().asString().contains("The disk does not answer");
-
-            assertRefused("key0");
-            background.run();
-
-            assertThat(append("key0")).isZero();
-        }
+        assertThat(time.nowMs()).isEqualTo(new ManualTime().nowMs());
     }
 }

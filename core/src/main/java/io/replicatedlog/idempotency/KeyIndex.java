@@ -1,0 +1,327 @@
+package io.replicatedlog.idempotency;
+
+import io.replicatedlog.idempotency.SavedKeys.Mark;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.TimeRange;
+import io.replicatedlog.streams.DamagedStoreException;
+import io.replicatedlog.streams.SortedStore;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.RetryPause;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.logging.Logger;
+
+/**
+ * The keys of the committed entries: the newest on the heap, the others in {@link KeyRuns}. An index that is missing, damaged or of another
+ * log is built again. Methods throw a {@link StorageException} if the log or the store cannot be used.
+ *
+ * <p>A key ages on the monotonic clock. Its age when it is read, or when the node starts, is limited by both the wall clock and the other
+ * timestamps, so no single wrong clock ends a key early.
+ *
+ * <p>Thread-safe. Changes are made in short steps under {@link #changing}, for which look-ups rarely wait.
+ */
+final class KeyIndex {
+
+    private static final Logger LOG = Logger.getLogger(KeyIndex.class.getName());
+
+    /** The index is saved after this many bytes of records, however few keys they have, so that a restart reads no more again. */
+    private static final long SAVE_BYTES = 256L << 20;
+
+    private static final long MAX_PAUSE_MS = 30_000;
+    private static final long MAX_REBUILD_PAUSE_MS = 30 * 60_000;
+
+    private final Source source;
+    private final Log log;
+    private final KeyRuns runs;
+    private final KeyLimits limits;
+    private final Clock clock;
+
+    /** The wall clock less the monotonic clock, when this node started. */
+    private final long startDifferenceMs;
+
+    private final RetryPause rebuilds;
+    private final RetryPause writes;
+    private final RetryPause reads;
+
+    /** Fair, so that a request does not wait for all steps of another thread. */
+    private final Lock changing = new ReentrantLock(true);
+
+    /** The keys that the runs lack. Replaced after they are added there, so a reader takes it first. */
+    private volatile Map<Long, KeyUse> unsaved = new ConcurrentHashMap<>();
+
+    /** The index has the keys up to here; {@code null} until the store is read, and while it is damaged. */
+    private volatile Mark mark;
+
+    /** The times in the index less those of the monotonic clock, which starts anew with each process. */
+    private volatile long shiftMs;
+
+    /** Raised before the index loses its keys, so that a look-up notices it. */
+    private volatile long lives;
+
+    /** Guarded by {@link #changing}, as are the fields below. */
+    private boolean isDamaged;
+
+    private long unsavedBytes;
+
+    /** The last entry of the log when it was last read, and its timestamp. */
+    private long newestOffset = -1;
+
+    private long newestMs;
+
+    /** The failure of the last write; {@code null} after a success. */
+    private volatile StorageException unwritable;
+
+    /**
+     * The log whose keys these are.
+     *
+     * @param logId empty while it is unknown
+     */
+    record Source(Log log, LongSupplier committed, Supplier<Optional<UUID>> logId) {}
+
+    /**
+     * The result of a look-up.
+     *
+     * @param use {@code null} for none
+     * @param end the result is exact for the entries in {@code [knownFrom, end)}, and may include later ones
+     */
+    record Found(KeyUse use, long knownFrom, long end) {}
+
+    KeyIndex(Source source, SortedStore store, KeyLimits limits, Clock clock) {
+        this.source = source;
+        this.log = source.log();
+        this.runs = new KeyRuns(store, limits.inMemory());
+        this.limits = limits;
+        this.clock = clock;
+        this.startDifferenceMs = clock.wallClockMs() - clock.nowMs();
+        this.rebuilds = new RetryPause(clock, 0, MAX_REBUILD_PAUSE_MS);
+        this.writes = new RetryPause(clock, 0, MAX_PAUSE_MS);
+        this.reads = new RetryPause(clock, 0, MAX_PAUSE_MS);
+    }
+
+    /** The index has the keys below this offset, if {@link #extend} has checked it against the log; -1 while it has none. */
+    long end() {
+        Mark now = mark;
+        return now == null ? -1 : now.end();
+    }
+
+    /** The end of the entries that the index should have. One that is not durable could be lost, and the index with it. */
+    long wanted() {
+        return Math.min(source.committed().getAsLong(), log.durable());
+    }
+
+    /** Returns whether the store cannot be read or written, or waits to be built again. Does not wait. */
+    boolean isFailing() {
+        return unwritable != null || !reads.isOver() || !rebuilds.isOver();
+    }
+
+    /** Looks a key up; may wait for the disk. Empty if the index cannot tell now. */
+    Optional<Found> find(long hash) {
+        if (!reads.isOver()) {
+            return Optional.empty();
+        }
+        try {
+            return findWithoutLock(hash);
+        } catch (DamagedStoreException moved) {
+            return findUnderLock(hash);
+        } catch (StorageException e) {
+            reads.failed();
+            throw e;
+        }
+    }
+
+    private Optional<Found> findWithoutLock(long hash) {
+        long lifeBefore = lives;
+        Mark before = mark;
+        if (before == null) {
+            return Optional.empty();
+        }
+        KeyUse use = unsaved.get(hash);
+        use = use == null ? runs.find(hash) : use;
+        Found found = new Found(use == null ? null : use.shifted(-shiftMs), runs.knownFrom(), before.end());
+        return lives == lifeBefore ? Optional.of(found) : Optional.empty();
+    }
+
+    /** No step moves a bucket now, so a missing one is damage. */
+    private Optional<Found> findUnderLock(long hash) {
+        changing.lock();
+        try {
+            return findWithoutLock(hash);
+        } catch (DamagedStoreException e) {
+            damaged(e);
+            return Optional.empty();
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Checks the index against the log, and reads one page of entries below an offset; returns whether more are missing. */
+    boolean extend(long asked) {
+        return step(() -> {
+            long end = Math.min(asked, wanted());
+            Records page = LogPages.next(log, mark.end(), end);
+            if (page.isEmpty()) {
+                return false;
+            }
+            if (unsaved.size() >= limits.mostUnsaved() && !tryToWrite(this::save)) {
+                throw unwritable;
+            }
+            learn(page);
+            if (unsaved.size() >= limits.inMemory() || unsavedBytes >= SAVE_BYTES) {
+                tryToWrite(this::save);
+            }
+            return page.end() < end;
+        });
+    }
+
+    /** Makes one step of a deletion or a merge, or tries a failing store again; returns whether more may be needed. */
+    boolean tidy() {
+        long oldestMs = clock.nowMs() - limits.ageMs();
+        return step(() -> tryToWrite(() -> unwritable == null
+                ? runs.tidy(run -> run.newestMs() - shiftMs < oldestMs || run.end() <= log.start())
+                : save()));
+    }
+
+    private boolean step(BooleanSupplier change) {
+        changing.lock();
+        try {
+            return follow() && change.getAsBoolean();
+        } catch (TrimmedException e) {
+            return true; // the next step follows the log
+        } catch (DamagedStoreException e) {
+            damaged(e);
+            return true;
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    private void learn(Records page) {
+        long presentMs = presentMs();
+        long nowMs = clock.nowMs() + shiftMs;
+        long latestMs = mark.latestMs();
+        long atMs = mark.atMs();
+        for (long offset = page.first(); offset < page.end(); offset++) {
+            Entry entry = page.headerAt(offset);
+            latestMs = Math.max(latestMs, entry.timestamp());
+            atMs = nowMs - Math.max(0, presentMs - latestMs);
+            if (!entry.key().isEmpty() && !entry.isContinued()) {
+                long hash = Entry.keyHash(entry.key());
+                unsaved.put(hash, new KeyUse(hash, offset, atMs));
+            }
+        }
+        unsavedBytes += page.sizeInBytes();
+        mark = new Mark(mark.logId(), page.end(), page.epochAt(page.end() - 1), latestMs, atMs);
+    }
+
+    /** The lowest of three times: a wall clock that jumps ahead while this node runs makes no key older, and neither does one alone. */
+    private long presentMs() {
+        long last = Math.max(log.start(), log.end() - 1);
+        if (last != newestOffset) {
+            Records newest = log.read(last, 1, 1);
+            newestMs = newest.isEmpty() ? 0 : newest.timestampAt(last);
+            newestOffset = newest.isEmpty() ? -1 : last;
+        }
+        return Math.min(newestMs, Math.min(clock.wallClockMs(), clock.nowMs() + startDifferenceMs));
+    }
+
+    /** While the store fails, the keys stay on the heap, up to their limit. */
+    private boolean tryToWrite(BooleanSupplier write) {
+        if (!writes.isOver()) {
+            return false;
+        }
+        try {
+            boolean hasWritten = write.getAsBoolean();
+            unwritable = hasWritten ? null : unwritable;
+            return hasWritten;
+        } catch (StorageException e) {
+            if (unwritable == null) {
+                LOG.warning(e.getMessage() + ". Up to " + limits.mostUnsaved() + " idempotency keys stay on the heap meanwhile");
+            }
+            unwritable = e;
+            writes.failed();
+            return false;
+        }
+    }
+
+    private boolean save() {
+        runs.add(unsaved.values(), mark);
+        unsaved = new ConcurrentHashMap<>(unsaved.size());
+        unsavedBytes = 0;
+        return true;
+    }
+
+    /**
+     * Reads the stored state, or starts again if the index does not fit the log.
+     *
+     * @return false while the node has no log
+     */
+    private boolean follow() {
+        Optional<UUID> logId = source.logId().get();
+        if (logId.isEmpty()) {
+            return false;
+        }
+        if (mark == null && !isDamaged) {
+            runs.load().filter(stored -> fits(stored, logId.get())).ifPresent(stored -> {
+                shiftMs = stored.atMs() - clock.nowMs() + Math.max(0, presentMs() - stored.latestMs());
+                mark = stored;
+            });
+        }
+        if (mark == null || !fits(mark, logId.get())) {
+            startOver(logId.get());
+        }
+        return true;
+    }
+
+    /** Asks for the epoch first, which fails if the log is damaged and its offsets mean nothing. */
+    private boolean fits(Mark place, UUID logId) {
+        return place.epoch() == log.epochBefore(place.end())
+                && place.end() >= log.start()
+                && place.end() <= log.end()
+                && place.logId().equals(logId);
+    }
+
+    /** Skips the entries whose keys have expired. A wrong clock can mislead that search, so it never skips the newest ones. */
+    private void startOver(UUID logId) {
+        if (isDamaged && !rebuilds.isOver()) {
+            throw StorageException.failed(
+                    "The index of idempotency keys is built again after a pause", new IOException("it was damaged repeatedly"));
+        }
+        forget();
+        long newest = Math.max(log.start(), wanted() - limits.inMemory());
+        long start = new TimeRange(presentMs() - limits.ageMs(), Long.MAX_VALUE).from(log, log.start(), newest);
+        Mark empty = new Mark(logId, start, log.epochBefore(start), 0, 0);
+        runs.clear(empty);
+        isDamaged = false;
+        mark = empty;
+    }
+
+    private void damaged(DamagedStoreException damage) {
+        if (!isDamaged) {
+            LOG.warning("The index of idempotency keys is damaged, and is built again from the log: " + damage.getMessage());
+            rebuilds.failed();
+        }
+        isDamaged = true;
+        forget();
+    }
+
+    private void forget() {
+        mark = null;
+        newestOffset = -1;
+        lives = lives + 1;
+        unsaved = new ConcurrentHashMap<>();
+        unsavedBytes = 0;
+    }
+}

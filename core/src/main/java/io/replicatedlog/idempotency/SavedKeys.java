@@ -1,0 +1,70 @@
+package io.replicatedlog.idempotency;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The contents of the store. It is written together with each change of the runs.
+ *
+ * @param mark the runs have the keys up to here
+ * @param knownFrom the keys of entries below this offset may be missing
+ * @param nextId for the next run
+ */
+record SavedKeys(Mark mark, long knownFrom, long nextId, List<KeyRun> runs) {
+
+    /** Of the keys and values. An index of another version is built again. */
+    private static final byte VERSION = 1;
+
+    private static final int HEAD_BYTES = 1 + 8 * Long.BYTES;
+    private static final int RUN_BYTES = 3 * Long.BYTES + 3 * Integer.BYTES;
+
+    /**
+     * A place in a log, with its time.
+     *
+     * @param epoch of the entry before the end
+     * @param latestMs the highest timestamp below the end. An entry with a lower one is from a clock that was behind
+     * @param atMs the {@link KeyUse#atMs} of that timestamp
+     */
+    record Mark(UUID logId, long end, long epoch, long latestMs, long atMs) {}
+
+    static SavedKeys empty(Mark mark) {
+        return new SavedKeys(mark, mark.end(), 0, List.of());
+    }
+
+    byte[] encode() {
+        ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + runs.size() * RUN_BYTES)
+                .put(VERSION)
+                .putLong(mark.logId().getMostSignificantBits())
+                .putLong(mark.logId().getLeastSignificantBits())
+                .putLong(mark.end())
+                .putLong(mark.epoch())
+                .putLong(mark.latestMs())
+                .putLong(mark.atMs())
+                .putLong(knownFrom)
+                .putLong(nextId);
+        for (KeyRun run : runs) {
+            out.putLong(run.id()).putInt(run.bits()).putInt(run.from()).putInt(run.until());
+            out.putLong(run.end()).putLong(run.newestMs());
+        }
+        return out.array();
+    }
+
+    /** @param bytes {@code null} for none */
+    static Optional<SavedKeys> decode(byte[] bytes) {
+        if (bytes == null || bytes[0] != VERSION) {
+            return Optional.empty();
+        }
+        ByteBuffer in = ByteBuffer.wrap(bytes).position(1);
+        Mark mark = new Mark(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        long knownFrom = in.getLong();
+        long nextId = in.getLong();
+        List<KeyRun> runs = new ArrayList<>();
+        while (in.hasRemaining()) {
+            runs.add(new KeyRun(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getLong(), in.getLong()));
+        }
+        return Optional.of(new SavedKeys(mark, knownFrom, nextId, List.copyOf(runs)));
+    }
+}
