@@ -44,6 +44,7 @@ import io.replicatedlog.retention.TrimRequests;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfig.Failover;
 import io.replicatedlog.settings.StreamRules;
@@ -291,7 +292,13 @@ public final class ReplicatedLogNode {
 
         leadership = newLeadership(identity, liveness, connections);
         readiness = new MemberReadiness(
-                leadership, replica, storage.identity(), storage::failure, liveness, storage.divergence());
+                leadership,
+                replica,
+                storage.identity(),
+                storage::failure,
+                liveness,
+                storage.divergence(),
+                streams::isIndexBuilding);
         linearizableReads = new LinearizableReads(
                 self,
                 config.requestTimeoutMs(),
@@ -391,6 +398,9 @@ public final class ReplicatedLogNode {
                 },
                 runtime.random(),
                 new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()),
+                config.failover() == Failover.NONE
+                        ? VoteLifetime.NONE
+                        : VoteLifetime.of(config.electionTimeoutMs(), runtime.clock()),
                 runtime.clock());
     }
 

@@ -17,9 +17,12 @@ import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.time.Progress;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -36,6 +39,9 @@ import java.util.logging.Logger;
 final class Election {
 
     private static final Logger LOG = Logger.getLogger(Election.class.getName());
+
+    /** Five members need the expiry, and four may have become five without this candidate. */
+    private static final int MEMBERS_WITH_EXPIRING_VOTES = 4;
 
     private final long epoch;
     private final Voters voters;
@@ -56,6 +62,9 @@ final class Election {
 
     /** Members whose votes are requested only once the others have proved too few. */
     private final Set<Member> spared = new HashSet<>();
+
+    /** For each vote in the tally, the time of its request. */
+    private final Map<Member, Long> votesRequestedMs = new HashMap<>();
 
     /** The member whose log this node is copying. */
     private Optional<Member> source = Optional.empty();
@@ -162,11 +171,12 @@ final class Election {
                 voters.self().url(),
                 isOfALog ? own.currentEpoch().map(Epoch::logId) : Optional.empty(),
                 Optional.of(voters.members()));
+        long requestedMs = environment.clock().nowMs();
         Failure.staged(() -> peers.apply(member).requestVote(request))
-                .whenComplete(checked((position, failure) -> answered(member, position, failure)));
+                .whenComplete(checked((position, failure) -> answered(member, requestedMs, position, failure)));
     }
 
-    private void answered(Member member, LogPosition position, Throwable failure) {
+    private void answered(Member member, long requestedMs, LogPosition position, Throwable failure) {
         synchronized (this) {
             requested.remove(member);
             if (failure != null && Failure.isTimeout(Failure.unwrap(failure))) {
@@ -174,10 +184,12 @@ final class Election {
             } else {
                 settled.add(member);
             }
+            if (failure == null) {
+                votesRequestedMs.put(member, requestedMs);
+                tally.granted(member, position);
+            }
         }
-        if (failure == null) {
-            tally.granted(member, position);
-        } else {
+        if (failure != null) {
             Throwable cause = Failure.unwrap(failure);
             LOG.log(FINE, cause, () -> "No vote from " + member);
             tally.refused(member, Failure.describe(cause));
@@ -198,8 +210,9 @@ final class Election {
             if (isOver || isDecided) {
                 return;
             }
+            dropExpiredVotes();
             boolean isFinal = tally.missing().isEmpty() && voters.sufficient().isEmpty();
-            decision = tally.decide(environment.ids().get());
+            decision = unlessTooEarly(tally.decide(environment.ids().get()));
             isDecided = decision instanceof VoteTally.Win;
             source = decision instanceof VoteTally.Win win ? win.source() : Optional.empty();
             isFutile = isFinal && !isDecided;
@@ -210,6 +223,27 @@ final class Election {
         } else if (decision instanceof VoteTally.Win win) {
             loseOnFailure(() -> takeOverThenWin(win));
         }
+    }
+
+    /** The next tick requests them again. See {@link VoteLifetime}. */
+    private void dropExpiredVotes() {
+        if (voters.members().list().size() >= MEMBERS_WITH_EXPIRING_VOTES) {
+            tally.grantedBy().stream()
+                    .filter(member -> replica.voteLifetime().hasExpired(votesRequestedMs.get(member)))
+                    .forEach(tally::expired);
+        }
+    }
+
+    /** An incomplete node becomes complete by leading, so it must not lead while a vote that it has forgotten can count. */
+    private VoteTally.Decision unlessTooEarly(VoteTally.Decision decision) {
+        boolean isTooEarly = decision instanceof VoteTally.Win win
+                && !win.isComplete()
+                && !voters.others().isEmpty()
+                && replica.voteLifetime().mayEarlierVoteCount();
+        return isTooEarly
+                ? new VoteTally.Wait(
+                        "this node may have forgotten a vote, and waits two election timeouts after its start")
+                : decision;
     }
 
     private void takeOverThenWin(VoteTally.Win decision) {

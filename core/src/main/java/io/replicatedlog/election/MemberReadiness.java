@@ -5,11 +5,12 @@ import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Divergence;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * Decides whether a load balancer may send clients to this node, and whether another node may be stopped: the node is a
- * member, and has caught up once since its start. Reads local state only. Thread-safe.
+ * member, and has caught up and built its index of streams once since its start. Reads local state only. Thread-safe.
  */
 public final class MemberReadiness {
 
@@ -25,9 +26,13 @@ public final class MemberReadiness {
     private final Supplier<Optional<String>> storageFailure;
     private final Liveness liveness;
     private final Divergence divergence;
+    private final BooleanSupplier isIndexBuilding;
 
     /** Set once this process has been an established primary. */
     private volatile boolean hasLed;
+
+    /** Set once this process has been ready. A burst of appends puts the indexes of all nodes behind at once, and must not make them all unready. */
+    private volatile boolean hasBeenReady;
 
     public MemberReadiness(
             Leadership leadership,
@@ -35,7 +40,9 @@ public final class MemberReadiness {
             IdentityStore identity,
             Supplier<Optional<String>> storageFailure,
             Liveness liveness,
-            Divergence divergence) {
+            Divergence divergence,
+            BooleanSupplier isIndexBuilding) {
+        this.isIndexBuilding = isIndexBuilding;
         this.liveness = liveness;
         this.divergence = divergence;
         this.leadership = leadership;
@@ -70,6 +77,13 @@ public final class MemberReadiness {
             return Optional.of(FirstCopy.NOT_READY);
         }
         boolean isReady = hasLed || replica.hasCaughtUp() || leadership.withoutSignOfPrimaryMs() >= WITHOUT_PRIMARY_MS;
-        return isReady ? Optional.empty() : Optional.of("This node has not caught up with a primary since its start");
+        if (!isReady) {
+            return Optional.of("This node has not caught up with a primary since its start");
+        }
+        if (!hasBeenReady && isIndexBuilding.getAsBoolean()) {
+            return Optional.of("This node is building its index of streams");
+        }
+        hasBeenReady = true;
+        return Optional.empty();
     }
 }

@@ -129,6 +129,11 @@ final class VoteTally {
         refusals.put(member, why.length() > MAX_REASON_LENGTH ? why.substring(0, MAX_REASON_LENGTH - 1) + "…" : why);
     }
 
+    /** A member's vote no longer counts, until the member repeats it. */
+    synchronized void expired(Member member) {
+        votes.remove(member);
+    }
+
     /** The time to answer is over. */
     synchronized void late() {
         isLate = true;

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /**
  * The refill of a node that may lack entries that it has acknowledged. The node does not count towards majorities until
  * it has the primary's log up to the end that this log had when the refill started, and enough members have confirmed
- * the number of the refill.
+ * the number of the refill. Only a refill that starts after the {@link VoteLifetime} of its earlier votes can end.
  *
  * <p>Not thread-safe: guarded by the monitor of the {@link Replica}.
  */
@@ -22,6 +22,7 @@ final class Refill {
     private final Log log;
     private final IdentityStore store;
     private final RandomGenerator random;
+    private final VoteLifetime votes;
 
     /**
      * The end of the primary's log at its first call in this epoch, or at the first after a loss. Once this node has
@@ -35,7 +36,11 @@ final class Refill {
     /** A random positive number after the first start: the confirmation of another refill must not count. */
     private long number;
 
-    Refill(Log log, IdentityStore store, RandomGenerator random) {
+    /** Set if the refill started while a forgotten vote could count. Its confirmation proves nothing, however late it arrives. */
+    private boolean isEarly;
+
+    Refill(Log log, IdentityStore store, RandomGenerator random, VoteLifetime votes) {
+        this.votes = votes;
         this.log = log;
         this.store = store;
         this.random = random;
@@ -74,9 +79,12 @@ final class Refill {
         target = -1;
     }
 
-    /** Starts a refill up to the end of the primary's log, unless a refill is running in this incarnation. */
+    /** Starts a refill up to the end of the primary's log, unless one that can end is running in this incarnation. */
     void start(long primaryEnd, long current) {
-        if (target < 0 || incarnation != current) {
+        boolean isDueAgain =
+                isEarly && !votes.mayEarlierVoteCount() && !store.load().isComplete();
+        if (target < 0 || incarnation != current || isDueAgain) {
+            isEarly = votes.mayEarlierVoteCount();
             target = primaryEnd;
             incarnation = current;
             number = 1 + random.nextLong(Long.MAX_VALUE - 1);
@@ -90,7 +98,7 @@ final class Refill {
      * @param confirmed the number of the refill that enough members have confirmed
      */
     boolean isDone(long end, long confirmed) {
-        return target >= 0 && end >= target && confirmed == number;
+        return target >= 0 && !isEarly && end >= target && confirmed == number;
     }
 
     long number() {

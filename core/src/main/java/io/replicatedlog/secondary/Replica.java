@@ -59,6 +59,7 @@ public final class Replica {
     private final Runnable requireResponsive;
     private final Listener listener;
     private final RandomGenerator random;
+    private final VoteLifetime voteLifetime;
     private final Clock clock;
 
     /** Decides which callers are accepted, and stores votes and epochs. Changes them under the monitor. */
@@ -180,6 +181,7 @@ public final class Replica {
             Listener listener,
             RandomGenerator random,
             ReorderBounds bounds,
+            VoteLifetime voteLifetime,
             Clock clock) {
         this.log = log;
         this.store = store;
@@ -191,7 +193,8 @@ public final class Replica {
         this.epochGuard = new EpochGuard(store);
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
         this.comparison = new LogComparison(log, committed, epochGuard);
-        this.refill = new Refill(log, store, random);
+        this.refill = new Refill(log, store, random, voteLifetime);
+        this.voteLifetime = voteLifetime;
         this.fsyncTime = new FsyncTime(log, clock);
         this.work = new BatchWork(clock);
     }
@@ -529,6 +532,10 @@ public final class Replica {
 
     private boolean isOldCopy(Holdings known) {
         return store.load().isComplete() && known.areMissingAt(position());
+    }
+
+    public VoteLifetime voteLifetime() {
+        return voteLifetime;
     }
 
     /** The position of this node's log. */

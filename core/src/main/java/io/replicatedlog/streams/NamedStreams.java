@@ -50,6 +50,7 @@ public final class NamedStreams {
     private final SortedStore store;
     private final StreamIndex index;
     private final IndexSweeps sweeps;
+    private final long maxLagEntries;
     private final Clock clock;
     private final Progress building = new Progress("entries", 0);
     private final WakeableTask extending;
@@ -98,6 +99,7 @@ public final class NamedStreams {
                 clock,
                 (name, offset) -> readers.reached(name, offset + 1));
         this.sweeps = new IndexSweeps(log, index, store, limits, clock);
+        this.maxLagEntries = limits.maxLagEntries();
         this.extending = new WakeableTask(executor, () -> {
             extendingSinceMs = clock.nowMs();
             attempt(this::extend);
@@ -266,6 +268,14 @@ public final class NamedStreams {
     /** Returns whether the index cannot be saved or read, or waits to be built again. Does not wait. */
     public boolean isIndexFailing() {
         return index.isFailing();
+    }
+
+    /**
+     * Returns whether a working index lacks too many entries to answer reads. Uncommitted entries count too, because a node that has just
+     * started may not know yet that they are committed. Does not wait.
+     */
+    public boolean isIndexBuilding() {
+        return !index.isFailing() && log.durable() - Math.max(index.announced(), log.start()) > maxLagEntries;
     }
 
     /** The number of names in the index. Until a sweep, it includes streams whose entries are all trimmed. */

@@ -34,6 +34,7 @@ import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.time.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Elections of the first of three members, from its vote for itself to the result. */
 class ElectionTest {
 
+    private static final long TIMEOUT_MS = 1_000;
+
     private final ManualTime time = new ManualTime();
     private final Log log = new InMemoryLog(Long.MAX_VALUE);
     private final IdentityStore identity = IdentityStore.inMemory(node(1));
@@ -60,7 +63,8 @@ class ElectionTest {
             Replica.Listener.NONE,
             new Random(1),
             new Replica.ReorderBounds(10, 10_000),
-            new ManualTime());
+            VoteLifetime.of(TIMEOUT_MS, time),
+            time);
     private final Log secondLog = logOf(5, "a", "b", "c");
     private final FakeMember second = new FakeMember(2, secondLog);
     private final FakeMember third = new FakeMember(3, logOf(5, "a"));
@@ -68,6 +72,8 @@ class ElectionTest {
     private final List<VoteTally.Win> wins = new ArrayList<>();
     private final List<Election.Lost> losses = new ArrayList<>();
     private OptionalInt sufficient = OptionalInt.empty();
+    private int memberCount = 3;
+    private long uptimeMs = 2 * TIMEOUT_MS;
     private Election election;
 
     @AutoClose
@@ -84,6 +90,38 @@ class ElectionTest {
         assertThat(second.voteRequests()).containsExactly(request);
         assertThat(third.voteRequests()).containsExactly(request);
         assertThat(waits).last().asString().contains("votes missing for epoch 9: 1");
+    }
+
+    @Test
+    void shouldRequestAnExpiredVoteAgainBeforeItCounts() {
+        memberCount = 4;
+        start(holds(1, 5, 2), "a", "b");
+        second.grantsVote(holds(2, 5, 2));
+        time.advance(2 * TIMEOUT_MS);
+
+        third.grantsVote(holds(3, 5, 1));
+        tick();
+        assertThat(wins).isEmpty();
+
+        second.grantsVote(holds(2, 5, 2));
+        third.grantsVote(holds(3, 5, 1));
+        tick();
+        assertThat(wins).hasSize(1);
+    }
+
+    @Test
+    void shouldNotLeadWhileAVoteThatItHasForgottenCanCount() {
+        uptimeMs = 2 * TIMEOUT_MS - 1;
+        start(isIncomplete(1, 5, 1), "a");
+        second.grantsVote(holds(2, 5, 3));
+        third.grantsVote(holds(3, 5, 1));
+        tick();
+        assertThat(wins).isEmpty();
+
+        time.advance(1);
+        tick();
+
+        assertThat(wins).hasSize(1);
     }
 
     /** A member that holds entries of another log does not vote for a candidate that names its own. */
@@ -355,14 +393,16 @@ class ElectionTest {
     }
 
     private void start(Identity own, String... messages) {
+        time.advance(uptimeMs);
         identity.update(before -> own);
         for (String message : messages) {
             append(log, own.matched(), message);
         }
-        Map<Member, FakeMember> others = Map.of(member(2), second, member(3), third);
+        Map<Member, FakeMember> others =
+                Map.of(member(2), second, member(3), third, member(4), new FakeMember(4, logOf(5)));
         election = new Election(
                 EPOCH,
-                new Voters(member(1), members(3), true, false, false, sufficient),
+                new Voters(member(1), members(memberCount), true, false, false, sufficient),
                 log,
                 identity,
                 replica,

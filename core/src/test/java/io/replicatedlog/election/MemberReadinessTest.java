@@ -19,13 +19,15 @@ class MemberReadinessTest {
 
     private final SampleNode node = new SampleNode(Configured.PLAIN);
     private Optional<String> storageFailure = Optional.empty();
+    private boolean isIndexBuilding;
     private final MemberReadiness readiness = new MemberReadiness(
             node.leadership,
             node.replica,
             node.identity,
             () -> storageFailure,
             new Liveness(),
-            new Divergence(Note.inMemory()));
+            new Divergence(Note.inMemory()),
+            () -> isIndexBuilding);
 
     private void startAsMember() {
         node.holding("a").storesMembers(3);
@@ -37,6 +39,21 @@ class MemberReadinessTest {
         node.started().passes(2 * WITHOUT_PRIMARY_MS);
 
         assertThat(readiness.obstacle().orElseThrow()).contains("lacks entries");
+    }
+
+    @Test
+    void shouldWaitForItsIndexOnlyUntilItIsReadyOnce() {
+        startAsMember();
+        assertThat(readiness.obstacle().orElseThrow()).contains("not caught up");
+        isIndexBuilding = true;
+        readiness.leads();
+        assertThat(readiness.obstacle().orElseThrow()).contains("index of streams");
+
+        isIndexBuilding = false;
+        assertThat(readiness.obstacle()).isEmpty();
+
+        isIndexBuilding = true;
+        assertThat(readiness.obstacle()).isEmpty();
     }
 
     @Test

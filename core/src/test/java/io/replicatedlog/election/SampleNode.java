@@ -41,6 +41,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.Backoff;
@@ -133,6 +134,7 @@ final class SampleNode {
                 listener(),
                 new Random(1),
                 new Replica.ReorderBounds(10, 10_000),
+                VoteLifetime.NONE,
                 time);
         Heartbeats heartbeats = new Heartbeats(
                 any -> () -> CompletableFuture.completedFuture(Optional.empty()),

@@ -18,6 +18,7 @@ import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.time.ManualTime;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
@@ -317,6 +318,7 @@ class TakeOverTest {
                 Replica.Listener.NONE,
                 new Random(1),
                 new Replica.ReorderBounds(1, 1),
+                VoteLifetime.NONE,
                 new ManualTime());
     }
 

@@ -238,6 +238,7 @@ class ReplicaDurabilityTest extends ReplicaFixture {
                 Replica.Listener.NONE,
                 new Random(1),
                 LARGE_BUFFER,
+                VoteLifetime.NONE,
                 new ManualTime());
 
         assertThatThrownBy(() -> receive(batch(FIRST, 0, 0, ""))).isInstanceOf(StorageException.class);

@@ -74,7 +74,16 @@ abstract class ReplicaFixture {
         log = hooks.log();
         identity = stored;
         CommittedOffset committed = new CommittedOffset(stored.load().committed());
-        replica = new Replica(log, stored, committed, () -> {}, listener(), new Random(1), bounds, new ManualTime());
+        replica = new Replica(
+                log,
+                stored,
+                committed,
+                () -> {},
+                listener(),
+                new Random(1),
+                bounds,
+                VoteLifetime.NONE,
+                new ManualTime());
     }
 
     /** Requires that the identity is stored before each notification. */

@@ -104,6 +104,7 @@ class ReplicaRepairTest extends ReplicaFixture {
                     Replica.Listener.NONE,
                     new Random(1),
                     LARGE_BUFFER,
+                    VoteLifetime.NONE,
                     new ManualTime());
         }
 

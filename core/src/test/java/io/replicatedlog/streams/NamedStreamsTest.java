@@ -14,10 +14,13 @@ import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.SampleReads;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.TimeRange;
+import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,39 @@ class NamedStreamsTest {
                 .extracting(Entry::offset)
                 .containsExactly(2L);
         assertThat(streams.named("c").newest().entries()).isEmpty();
+    }
+
+    @Test
+    void shouldBeBuildingItsIndexUntilReadsPass() {
+        NamedStreams restored = SampleStreams.of(log, committed, new IndexLimits(128, 100, 2, 100, 0));
+        append("a", "a", "a");
+        assertThat(restored.isIndexBuilding()).as("before the commit is known").isTrue();
+        committed.raise(3);
+        assertThat(restored.isIndexBuilding()).isTrue();
+
+        restored.follow();
+
+        assertThat(restored.isIndexBuilding()).isFalse();
+        assertThat(restored.countEntries("a", 0, 9)).isEqualTo(3);
+    }
+
+    @Test
+    void shouldNotBeBuildingAnIndexThatHasFailed() {
+        FaultyStore store = new FaultyStore();
+        store.setUnreadable(true);
+        NamedStreams broken = new NamedStreams(
+                new NamedStreams.Source(new ShownRecords(log, node.readers, () -> {}), Optional::empty, () -> true),
+                store,
+                new IndexLimits(128, 100, 2, 100, 0),
+                new ManualTime(),
+                Runnable::run);
+        append("a", "a", "a");
+        committed.raise(3);
+
+        broken.follow();
+
+        assertThat(broken.knownEnd()).isNegative();
+        assertThat(broken.isIndexBuilding()).isFalse();
     }
 
     @Test
