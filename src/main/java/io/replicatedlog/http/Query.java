@@ -55,10 +55,10 @@ public final class Query {
         return "linearizable".equalsIgnoreCase(level);
     }
 
-    /** Parses the level: which entries a read returns. */
+    /** Parses the level: which entries a read returns. Without one, a read returns committed entries. */
     public static ReadLevel level(String value) {
         if (value == null) {
-            return ReadLevel.LOCAL;
+            return ReadLevel.COMMITTED;
         }
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "local" -> ReadLevel.LOCAL;

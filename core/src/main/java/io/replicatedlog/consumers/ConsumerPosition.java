@@ -95,8 +95,12 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
 
     /** The position in a message that has no offset yet; empty if it cannot be usable at any offset. */
     public static Optional<ConsumerPosition> ofNew(byte[] message) {
-        return Optional.of(of(new Entry(Long.MAX_VALUE, 0, 0, "", new String(message, StandardCharsets.UTF_8))))
-                .filter(ConsumerPosition::isUsable);
+        return Optional.of(beforeAppend(message)).filter(ConsumerPosition::isUsable);
+    }
+
+    /** Reads a message that has no offset yet. The result has a fault only if it would have one at every offset. */
+    static ConsumerPosition beforeAppend(byte[] message) {
+        return of(new Entry(Long.MAX_VALUE, 0, 0, "", new String(message, StandardCharsets.UTF_8)));
     }
 
     /** The offset in a hold, which a command of release 0.5.0 may have stored to stop the owner. The newest position is there or behind it. */

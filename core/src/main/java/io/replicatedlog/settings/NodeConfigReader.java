@@ -487,7 +487,7 @@ public final class NodeConfigReader {
 
     private boolean keepsInvalidEvents() {
         String property = "replicatedlog.ingest-invalid";
-        String value = value(property, "refuse").strip();
+        String value = value(property, "keep").strip();
         if (!value.equals("refuse") && !value.equals("keep")) {
             throw new ConfigurationException(property, value, "refuse or keep");
         }

@@ -3,6 +3,7 @@ package io.replicatedlog.api.append;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ConsumerInputs;
 import io.replicatedlog.api.append.Submission.Sender;
+import io.replicatedlog.consumers.ConsumerMessages;
 import io.replicatedlog.consumers.ConsumerName;
 import io.replicatedlog.consumers.ConsumerPosition;
 import io.replicatedlog.http.BadRequestProblem;
@@ -115,6 +116,16 @@ public record AppendRequest(
         streams.expected().keySet().forEach(permit::requireCondition);
         if (!condition.expectedEnds().isEmpty()) {
             permit.requireCondition("");
+        }
+    }
+
+    /** Rejects a message that would break the consumer to whose stream it goes. */
+    void requireFitForConsumers() {
+        for (int i = 0; i < streams.names().size(); i++) {
+            Optional<String> fault = ConsumerMessages.fault(streams.names().get(i), messages.get(i));
+            if (fault.isPresent()) {
+                throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, fault.get());
+            }
         }
     }
 

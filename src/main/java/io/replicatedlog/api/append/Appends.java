@@ -164,6 +164,7 @@ public class Appends {
         List<Item> items = submission.items().stream()
                 .map(item -> item.checked(request -> {
                     request.requireAllowed(sender.permit());
+                    request.requireFitForConsumers();
                     requireNoRecordOfTrim(request);
                     request.quorum(config, nodes);
                 }))

@@ -3,9 +3,9 @@ package io.replicatedlog.api.read;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.LogIds;
+import io.replicatedlog.api.Reads;
 import io.replicatedlog.http.Query;
-import io.replicatedlog.log.Log;
-import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -18,7 +18,6 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.container.AsyncResponse;
 import jakarta.ws.rs.container.Suspended;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 
 /** {@code GET /api/v1/messages}: the messages of the log, without offsets and timestamps. */
@@ -39,21 +38,28 @@ public class MessagesResource {
             @Context HttpServletRequest request,
             @QueryParam("from") String from,
             @QueryParam("limit") String limit,
+            @QueryParam("level") String level,
             @Context UriInfo uri,
             @Suspended AsyncResponse suspended) {
-        Query.number("from", from, 0, 0, Query.MAX_OFFSET); // only an offset, not "end"
         ReadFormat format = from == null && limit == null ? ReadFormat.MESSAGES : ReadFormat.MESSAGES_AND_NEXT;
-        answers.read(request, suspended, node.wholeLog(ReadLevel.LOCAL), format, ReadParameters.of(uri));
+        answers.read(request, suspended, source(from, level), format, ReadParameters.of(uri));
     }
 
     /** The headers of the end of the log. The parameters are those of GET. */
     @HEAD
-    public Response end(@QueryParam("from") String from, @QueryParam("limit") String limit) {
-        Log log = node.storage().log();
-        LogPages.requireKept(log, Query.number("from", from, log.start(), 0, Query.MAX_OFFSET));
-        Query.number("limit", limit, Long.MAX_VALUE, 1, Long.MAX_VALUE);
-        return ReadFormat.ending(
-                Response.ok().header(ReadFormat.START, log.start()),
-                node.readers().end(ReadLevel.LOCAL));
+    @Reads(query = "limit")
+    public void end(
+            @Context HttpServletRequest request,
+            @QueryParam("from") String from,
+            @QueryParam("level") String level,
+            @Context UriInfo uri,
+            @Suspended AsyncResponse suspended) {
+        answers.read(request, suspended, source(from, level), ReadFormat.HEADERS, ReadParameters.of(uri));
+    }
+
+    /** Unlike every other list, this one has the node's uncommitted entries by default. */
+    private EntrySource source(String from, String level) {
+        Query.number("from", from, 0, 0, Query.MAX_OFFSET); // only an offset, not "end"
+        return node.wholeLog(level == null ? ReadLevel.LOCAL : Query.level(level));
     }
 }

@@ -245,7 +245,7 @@ record ReadParameters(Map<String, List<String>> query) {
      * @param allowed completes the sentence "The level of"
      */
     static void requireCommitted(String level, String allowed) {
-        if (level != null && Query.level(level) != ReadLevel.COMMITTED) {
+        if (Query.level(level) != ReadLevel.COMMITTED) {
             throw refusal("The \"level\" of " + allowed);
         }
     }

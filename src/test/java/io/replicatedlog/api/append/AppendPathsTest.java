@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,11 @@ class AppendPathsTest {
             append     | {'message':'m','w':4}                              |                                   | invalid-write-concern
             append     | {'message':'m','stream':'log:trims'}               |                                   | invalid-stream
             append     | {'entries':[{'message':'m'},{'stream':'log:trims','message':'m'}]} |                   | invalid-stream
+            append     | {'message':'hello','stream':'consumer:b'}          |                                   | invalid-message
+            append     | {'message':'hello','stream':'failed:b'}            |                                   | invalid-message
+            append     | {'entries':[{'message':'m'},{'stream':'consumer:b','message':'hello'}]} |              | invalid-message
+            append     | ~{'message':'hello','stream':'consumer:b'}         |                                   | invalid-message
+            append     | {'message':'hello','stream':'consumer'}            |                                   | stored
             append     | {'message':'m'}                                    | Authorization: ann log-writer:$S  | forbidden
             append     | {'message':'m','stream':'$S'}                      | Authorization: ann log-writer:$S  | stored
             append     | {'message':'m','stream':'$S'}                      | Cookie: ann log-writer:$S         | stored
@@ -112,6 +118,18 @@ class AppendPathsTest {
             streams/$S | {'message':'m'}                                    | Cookie: ann log-writer:t          | forbidden
             streams/a* | {'message':'m'}                                    |                                   | invalid-stream
             streams/log:trims | {'message':'m'}                             |                                   | invalid-stream
+            streams/consumer:b | {'message':'hello'}                        |                                   | invalid-message
+            streams/consumer:b | {'messages':['hello','{\\'deleted\\':true}']} |                                | invalid-message
+            streams/consumer:b | {'data':{'streams':'s','next':-1}}         |                                   | invalid-message
+            streams/consumer:b | {'data':{'streams':'s','next':0}}          |                                   | stored
+            streams/consumer:b | {'data':{'deleted':true}}                  |                                   | stored
+            streams/failed:b | {'message':'hello'}                          |                                   | invalid-message
+            streams/failed:b | {'data':{'stream':'s','offset':0}}           |                                   | stored
+            ingest/consumer:b | {}                                          |                                   | invalid-message
+            ingest/consumer:b/v1/logs | $OTLP                               |                                   | invalid-message
+            ingest/failed:b | hello                                         |                                   | invalid-message
+            ingest/$S  | {'ratio':NaN}                                      |                                   | stored
+            ingest/$S?invalid=refuse | {'ratio':NaN}                        |                                   | bad-request
             ingest/$S  | {}                                                 | Cookie: ann log-writer:$S         | stored
             ingest/$S  | {}                                                 | Cookie: ann log-writer:t          | forbidden
             ingest/$S  | {}                                                 | Idempotency-Key: $S               | key-reused
@@ -160,6 +178,8 @@ class AppendPathsTest {
             ,'logId':'$OTHER'                 |                             | log-replaced
             ,'logId':null                     |                             | bad-request
             ,'stream':'log:trims'             |                             | invalid-stream
+            ,'stream':'consumer:b'            |                             | invalid-message
+            ,'stream':'failed:b'              |                             | invalid-message
             ,'stream':'$S'                    | Cookie: ann log-writer:$S   | stored
             ,'stream':'t'                     | Cookie: ann log-writer:$S   | forbidden
             ,'stream':'$S','expectEnd':$END   | Cookie: ann log-writer:$S   | forbidden
@@ -292,6 +312,38 @@ class AppendPathsTest {
                 .map(again -> again.headers() + new String(again.body(), UTF_8))
                 .hasSize(repeated == null ? 0 : 1)
                 .allSatisfy(again -> assertThat(again).contains(repeated));
+    }
+
+    /** The first attempt is stored, but its response is lost. All later ones store nothing. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            append           | {'message':'m'}              | Idempotency-Key: k
+            append           | ~{'message':'m'}             | Idempotency-Key: k
+            streams/s        | {'message':'m'}              | Idempotency-Key: k
+            appends          | ~{'message':'m','key':'k'}   |
+            appends          | [{'message':'m','key':'k'}]  |
+            ingest/s         | {}                           |
+            ingest/s/v1/logs | $OTLP                        |
+            """)
+    void shouldNeverDenyAnAppendThatAnEarlierAttemptMayHaveStored(String path, String body, String headers) {
+        List<Runnable> obstacles = List.of(
+                () -> cluster.faults.addAll(Collections.nCopies(1_000, Fault.NO_CONNECTION)),
+                () -> cluster.primary.beans.get(ReadOnlyMode.class).enter(ReadOnlyMode.Cause.DISK, "a test"),
+                () -> cluster.primary.beans.get(ReadOnlyMode.class).enter(ReadOnlyMode.Cause.TRANSFER, "a test"),
+                () -> cluster.secondary.beans.get(Shutdown.class).refuseRequests());
+        for (Runnable obstacle : obstacles) {
+            startWithTwoEntries();
+            cluster.faults.add(Fault.LOST_ANSWER);
+            CompletableFuture<Answer> answer = cluster.secondary.post(request(path, fill(body, ""), headers));
+            cluster.time.advance(0);
+            assertThat(cluster.end()).isEqualTo(3);
+
+            obstacle.run();
+
+            JsonObject problem = json(cluster.await(answer));
+            assertThat(problem.getString("appended", "")).as("%s", problem).isEqualTo("unknown");
+            assertThat(cluster.end()).isEqualTo(3);
+        }
     }
 
     /** The first primary never answers. */

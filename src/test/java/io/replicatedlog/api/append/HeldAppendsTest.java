@@ -12,6 +12,7 @@ import io.replicatedlog.http.Requests;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.time.ManualTime;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -156,6 +157,44 @@ class HeldAppendsTest implements HeldAppends.Node {
         List<AppendResult> lines = ((AppendResult.Listed) result.getNow(null)).results();
         assertThat(lines.get(0)).isEqualTo(STORED);
         assertThat(((AppendResult.Failed) lines.get(1)).problem().type()).isEqualTo(ProblemType.OUTCOME_UNKNOWN);
+    }
+
+    /** Every combination of results for two lines, in an attempt whose successors store nothing. */
+    @Test
+    void shouldNeverDenyALineThatAnEarlierAttemptMayHaveStored() {
+        AppendResult unknown = failed(ProblemType.OUTCOME_UNKNOWN);
+        List<AppendResult> results = List.of(STORED, unknown, IN_FAIL_OVER, failed(ProblemType.STOPPING));
+        List<AppendResult> rejections = List.of(
+                failed(ProblemType.READ_ONLY),
+                failed(ProblemType.PRIMARY_UNKNOWN),
+                new AppendResult.Listed(List.of(IN_FAIL_OVER, IN_FAIL_OVER), "log"));
+        knowsPrimary = true;
+        for (AppendResult stored : List.of(STORED, unknown)) {
+            for (AppendResult other : results) {
+                for (AppendResult rejection : rejections) {
+                    assertNotDenied(List.of(stored, other), 0, rejection);
+                    assertNotDenied(List.of(other, stored), 1, rejection);
+                }
+            }
+        }
+    }
+
+    private void assertNotDenied(List<AppendResult> first, int line, AppendResult last) {
+        for (String lines : List.of(KEYED + "\n" + KEYED, KEYED + "\n" + PLAIN, PLAIN + "\n" + PLAIN)) {
+            Iterator<AppendResult> earlier =
+                    List.of(new AppendResult.Listed(first, "log"), IN_FAIL_OVER).iterator();
+            primary = any -> earlier.hasNext() ? earlier.next() : last;
+
+            CompletableFuture<AppendResult> result = submit(lines);
+            time.advance(HeldAppends.PATIENCE_MS + 100);
+
+            AppendResult answer = result.getNow(null) instanceof AppendResult.Listed list
+                    ? list.results().get(line)
+                    : result.getNow(null);
+            assertThat(new String(answer.body(), UTF_8))
+                    .as("%s, then %s", first, last)
+                    .containsAnyOf("\"acks\"", "\"appended\":\"unknown\"");
+        }
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class SampleCluster implements Clock {
     public boolean losesEntries;
 
     public final SampleServer primary;
-    final SampleServer secondary;
+    public final SampleServer secondary;
     final SampleServer third;
 
     private final Map<URI, SampleServer> servers = new LinkedHashMap<>();

@@ -283,11 +283,11 @@ class ConsoleIT {
     void shouldShowConsumersAndWhatTheyHaveNotRead() {
         long next = appendTo("ticket-1", "handled") + 1;
         appendTo("consumer:tickets", "{\"streams\":\"ticket-*\",\"next\":" + next + ",\"owner\":\"<b>a/1\"}");
-        appendTo("consumer:wrong", "hello");
+        appendTo("consumer:wrong", "{\"streams\":\"a\",\"next\":999999999}");
         page.click("#to-consumers");
 
         page.awaitText("#consumers-table tbody", "tickets none none ticket-* " + next + " <b>a/1");
-        page.awaitText("#consumers-table tbody", "invalid position: not a JSON object");
+        page.awaitText("#consumers-table tbody", "invalid position: \"next\" must be a whole number");
 
         long unread = appendTo("ticket-2", "unread");
         appendTo("failed:tickets", "{}");

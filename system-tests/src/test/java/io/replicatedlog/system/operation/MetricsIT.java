@@ -45,10 +45,10 @@ class MetricsIT {
                         "HEALTHCHECK_PERIOD_MILLISECOND", "2000"))); // the quorum is lost only after the answer 202
         LogClient primary = cluster.primary().client();
         primary.append("consumer:billing", "{\"streams\":\"*\",\"next\":0,\"owner\":\"a\"}", 1, 60_000);
-        primary.append("consumer:broken", "no position", 1, 60_000);
+        primary.append("consumer:broken", "{\"streams\":\"*\",\"next\":999999999}", 1, 60_000);
         primary.append("two", 2);
         primary.append("none", 9);
-        primary.post("/api/v1/ingest/refused", "{");
+        primary.post("/api/v1/ingest/refused?invalid=refuse", "{");
         cluster.secondary(1).kill();
         primary.append("waits in vain", 2, 100);
         cluster.awaitHealth(cluster.secondary(1), "UNHEALTHY");

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /**
  * Every route with a body gives the same answer and the same entries, however the body is compressed and cut into packets. One
  * more node runs on the newest Java under {@code /usr/lib/jvm}, or on that of {@code OTHER_JAVA_HOME}. It also sends its own
- * log lines with OTLP, and keeps invalid events by its setting.
+ * log lines with OTLP, and rejects invalid events by its setting.
  */
 @Gate
 class BodiesIT extends SharedCluster.HealedBeforeEach {
@@ -123,7 +123,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
                 Map.of(
                         "JAVA_HOME", otherJava.map(Path::toString).orElse(System.getProperty("java.home")),
                         "REPLICATEDLOG_TESTING_API_ENABLED", "true",
-                        "REPLICATEDLOG_INGEST_INVALID", "keep",
+                        "REPLICATEDLOG_INGEST_INVALID", "refuse",
                         "TELEMETRY", "on",
                         "OTEL_TRACES_EXPORTER", "none",
                         "OTEL_METRICS_EXPORTER", "none",
@@ -175,13 +175,13 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldKeepInvalidEventsByTheSettingUnlessARequestRefusesThem() {
+    void shouldRejectInvalidEventsByTheSettingUnlessARequestKeepsThem() {
         LogClient client = other.client();
         String body = "{\"ratio\":nan}\n{}";
 
-        assertThat(client.post("/api/v1/ingest/kept?invalid=refuse", body).status())
+        assertThat(client.post("/api/v1/ingest/kept?timeout=30s", body).status())
                 .isEqualTo(422);
-        assertThat(client.post("/api/v1/ingest/kept?timeout=30s", body).body()).contains("\"keptAsText\":1");
+        assertThat(client.post("/api/v1/ingest/kept?invalid=keep", body).body()).contains("\"keptAsText\":1");
         assertThat(client.messages("kept")).containsExactly("{\"ratio\":nan}", "{}");
     }
 

@@ -82,7 +82,7 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
         assertThat(primary.messages("equal")).containsExactly("a", "b", "a", "b");
         assertThat(send(cluster.secondary(1), "equal", "[]".getBytes(UTF_8), "Content-Type", JSON)
                         .body())
-                .isEqualTo("{\"count\":0}");
+                .isEqualTo("{\"count\":0,\"keptAsText\":0,\"shortened\":0}");
     }
 
     @Test
@@ -93,7 +93,8 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
         byte[] packed = gzip("{}\n".repeat(1_000).getBytes(UTF_8), 1);
 
         assertRefused(
-                send(node, "no", ("{}\n".repeat(20_000) + "{").getBytes(UTF_8), "Content-Type", JSON), "line 20001");
+                send(node, "no?invalid=refuse", ("{}\n".repeat(20_000) + "{").getBytes(UTF_8), "Content-Type", JSON),
+                "line 20001");
         assertRefused(
                 send(node, "no", gzip("{}\n".repeat(100_000).getBytes(UTF_8), 200), "Content-Encoding", "gzip"),
                 "16777216");
@@ -116,14 +117,14 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldKeepAndCountInvalidEventsOnRequest() {
+    void shouldKeepAndCountInvalidEvents() {
         LibertyNode node = cluster.secondary(1);
         byte[] body = ("{\"a\":1}\n{\"ratio\":nan}\n\"" + "x".repeat(1_100_000) + "\"\n{\"b\":2}").getBytes(UTF_8);
         List<Double> before = invalidEvents(node);
 
-        assertRefused(send(node, "kept", body, "Content-Type", JSON), "line 2");
+        assertRefused(send(node, "kept?invalid=refuse", body, "Content-Type", JSON), "line 2");
         assertRefused(send(node, "kept?invalid=yes", body, "Content-Type", JSON), "keep");
-        Answer answer = send(node, "kept?invalid=keep", body, "Content-Type", JSON);
+        Answer answer = send(node, "kept", body, "Content-Type", JSON);
 
         assertThat(answer.body()).contains("\"count\":4,", "\"keptAsText\":1,\"shortened\":1}");
         assertThat(answer.contentType()).isEqualTo(JSON);

@@ -162,7 +162,7 @@ class ArchiveIT {
     void shouldEraseMessagesThatOnlyTheArchiveHas() {
         append("customer-1", "by its stream");
         long copy = primary.admin().end();
-        append("failed:mailer", "by its offset");
+        append("failed:mailer", "{\"error\":\"by its offset\"}");
         append("customer-2", "kept");
         run(ADMIN, "audit init evidence --key key");
         run(ADMIN, "audit seal evidence --key key");

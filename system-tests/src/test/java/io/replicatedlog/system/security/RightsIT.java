@@ -66,17 +66,17 @@ class RightsIT {
             POST /append                        | {'message':'m'}                                     | AW
             POST /append                        | {'message':'m','stream':'order-1'}                  | AWw*
             POST /append                        | {'message':'m','stream':'salary-1'}                 | AW*
-            POST /append                        | {'message':'m','stream':'consumer:billing'}         | AWc
+            POST /append                        | {'data':{'deleted':true},'stream':'consumer:billing'} | AWc
             POST /append                        | {'entries':[{'stream':'order-1','message':'m'},{'message':'m'}]} | AW
             POST /append                        | {'message':'m','stream':'order-1','expect':{'salary-1':0}} | AW*
             POST /appends                       | {'message':'m','stream':'order-1'}                  | AWw*
-            POST /appends                       | {'message':'m','stream':'failed:billing'}           | AWc
+            POST /appends                       | {'message':'{}','stream':'failed:billing'}          | AWc
             POST /appends                       | {'message':'m','stream':'order-1','expectEnd':0}    | AW
             POST /streams/order-1               | {'message':'m'}                                     | AWw*
             POST /streams/%6Frder-1             | {'message':'m'}                                     | AWw*
             POST /streams/Order-1               | {'message':'m'}                                     | AW*
-            POST /streams/consumer%3Abilling    | {'message':'m'}                                     | AWc
-            POST /streams/consumer:mail         | {'message':'m'}                                     | AW
+            POST /streams/consumer%3Abilling    | {'data':{'deleted':true}}                           | AWc
+            POST /streams/consumer:mail         | {'data':{'deleted':true}}                           | AW
             POST /ingest/order-1                | {'event':1}                                         | AWw*
             POST /ingest/salary-1               |                                                     | AW*
             POST /ingest/salary-1/v1/logs       | {}                                                  | AW*
