@@ -100,7 +100,7 @@ class SettingsIT {
 
     @Test
     void shouldLimitWaitingReaders() {
-        String next = "/api/v1/entries?waitMs=4000&from=" + primary.end();
+        String next = "/api/v1/entries?level=local&waitMs=4000&from=" + primary.end();
         CompletableFuture<Answer> first =
                 primary.sendAsync(primary.request(next).GET().build());
         CompletableFuture<Answer> second =

@@ -228,7 +228,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
 
     private static List<String> entries(LogClient reader, long from) {
         return reader
-                .get("/api/v1/entries?from=" + from)
+                .get("/api/v1/entries?level=local&from=" + from)
                 .json()
                 .getJsonArray("entries")
                 .getValuesAs(JsonObject.class)

@@ -91,7 +91,7 @@ class LonePrimaryIT {
                 .toList();
         try (Socket stalled = RawHttp.connect(node)) {
             stalled.getOutputStream()
-                    .write("GET /api/v1/entries HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r\n\r\n"
+                    .write("GET /api/v1/entries?level=local HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r\n\r\n"
                             .getBytes(US_ASCII));
             assertThat(stalled.getInputStream().read()).isEqualTo('H');
             long startedAt = System.nanoTime();
@@ -250,8 +250,7 @@ class LonePrimaryIT {
         assertThat(append.json().getString("detail")).contains("\"w\"", "body");
         assertProblem(primary.post(APPEND, "{\"message\":\"x\",\"timeout\":3}"), 400);
         assertProblem(primary.post("/api/v1/trim", "{\"before\":0,\"force\":true}"), 400);
-        for (String read :
-                List.of("messages?level=committed", "entries?offset=3", "entries/0?w=1", "cluster?verbose")) {
+        for (String read : List.of("messages?order=newest", "entries?offset=3", "entries/0?w=1", "cluster?verbose")) {
             assertProblem(primary.get("/api/v1/" + read), 400);
         }
         assertThat(RawHttp.get(node, "/api/v1/entries?limit=1", HOST + "Accept: text/event-stream\r\n"))
@@ -362,7 +361,7 @@ class LonePrimaryIT {
     @Test
     void shouldAcceptEntityTagsThatProxiesHaveChanged() {
         assertThat(primary.append("first", 1).status()).isEqualTo(200);
-        HttpRequest head = primary.request("/api/v1/entries")
+        HttpRequest head = primary.request("/api/v1/entries?level=local")
                 .method("HEAD", HttpRequest.BodyPublishers.noBody())
                 .build();
         String end = primary.send(head).headers().get("log-end").get(0);

@@ -97,7 +97,7 @@ class ReadingIT {
     void shouldEndAPageOnceItsMessagesHave16MiB() {
         String mebibyte = "m".repeat(1024 * 1024);
         for (int i = 0; i < 17; i++) {
-            assertThat(primary.append(mebibyte, 1).status()).isEqualTo(200);
+            assertThat(primary.append(mebibyte, 2).status()).isEqualTo(200);
         }
 
         JsonObject first = primary.get(ENTRIES).json();
@@ -289,9 +289,8 @@ class ReadingIT {
             assertThat(primary.append("only here", 1).status()).isEqualTo(200);
             CompletableFuture<Answer> committed = get(primary, ENTRIES + "?from=1&level=committed&waitMs=60000");
 
-            assertThat(offsets(primary.get(ENTRIES).json())).containsExactly(0L, 1L);
-            assertThat(offsets(primary.get(ENTRIES + "?level=committed").json()))
-                    .containsExactly(0L);
+            assertThat(offsets(primary.get(ENTRIES + "?level=local").json())).containsExactly(0L, 1L);
+            assertThat(offsets(primary.get(ENTRIES).json())).containsExactly(0L);
             awaitReaders(primary, 1);
             assertThat(committed).isNotDone();
 
@@ -380,7 +379,7 @@ class ReadingIT {
         for (LibertyNode node : cluster.nodes()) {
             long end = node.client().end();
             Event last;
-            try (EventClient events = new EventClient(node.url(), "?from=" + (end - 2))) {
+            try (EventClient events = new EventClient(node.url(), "?level=local&from=" + (end - 2))) {
                 assertThat(events.next().id()).isEqualTo(Long.toString(end - 2));
                 last = events.next();
                 assertThat(last.name()).isEqualTo("entry");
@@ -404,7 +403,7 @@ class ReadingIT {
         append(1);
         secondary.post("/api/test/replication_block", "{\"enable\":true}");
         try (EventClient atSecondary = new EventClient(cluster.secondary(1).url(), "", "Connection: close\r\n");
-                EventClient atPrimary = new EventClient(cluster.primary().url(), "?from=1")) {
+                EventClient atPrimary = new EventClient(cluster.primary().url(), "?from=1&level=local")) {
             assertThat(atSecondary.next().id()).isEqualTo("0");
 
             atSecondary.awaitEnd(Duration.ofSeconds(30));
@@ -444,7 +443,7 @@ class ReadingIT {
     void shouldSendACutToAReaderThatReturnsToAReplacedLog() {
         append(2);
         for (LibertyNode node : cluster.nodes()) {
-            try (EventClient events = new EventClient(node.url(), "", "Last-Event-ID: 1000\r\n")) {
+            try (EventClient events = new EventClient(node.url(), "?level=local", "Last-Event-ID: 1000\r\n")) {
                 Event cut = events.next();
                 assertThat(cut.name()).isEqualTo("cut");
                 assertThat(cut.json().getInt("end")).isEqualTo(2);
