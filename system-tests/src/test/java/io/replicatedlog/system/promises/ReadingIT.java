@@ -402,7 +402,8 @@ class ReadingIT {
     void shouldEndTheStreamsOfADisconnectedNode() {
         append(1);
         secondary.post("/api/test/replication_block", "{\"enable\":true}");
-        try (EventClient atSecondary = new EventClient(cluster.secondary(1).url(), "", "Connection: close\r\n");
+        try (EventClient atSecondary =
+                        new EventClient(cluster.secondary(1).url(), "?level=local", "Connection: close\r\n");
                 EventClient atPrimary = new EventClient(cluster.primary().url(), "?from=1&level=local")) {
             assertThat(atSecondary.next().id()).isEqualTo("0");
 
@@ -412,7 +413,7 @@ class ReadingIT {
             assertThat(atPrimary.next().message())
                     .as("the primary still has its quorum")
                     .isEqualTo("only here");
-            try (EventClient again = new EventClient(cluster.secondary(1).url(), "")) {
+            try (EventClient again = new EventClient(cluster.secondary(1).url(), "?level=local")) {
                 assertThat(again.next().id()).as("a new stream is served").isEqualTo("0");
             }
         } finally {
