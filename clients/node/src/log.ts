@@ -4,6 +4,7 @@ import { Consumer } from './consumer.js';
 import { Decider, type DecisionOfAll } from './decision.js';
 import type { Delivery, Entry } from './entry.js';
 import { HopelessError, RefusedError, TrimmedError, UnavailableError } from './errors.js';
+import * as known from './known-options.js';
 import { Warnings } from './nodes.js';
 import type {
   AppendOptions,
@@ -38,6 +39,7 @@ export class Log {
   readonly #consumers = new Map<Consumer, Promise<void>>();
 
   constructor(urls: string | string[], options: LogOptions = {}) {
+    known.check(options, known.LOG);
     this.#calls = new Calls(urls, options);
     this.#queue = new AppendQueue(this.#calls.nodes, this.#calls.warn);
   }
@@ -47,6 +49,7 @@ export class Log {
    * During a test with the fixture, the client uses the test's log, whenever it was made.
    */
   static fromEnv(options: LogOptions = {}): Log {
+    known.check(options, known.LOG);
     const log = new Log(process.env.REPLICATEDLOG_URL || 'http://localhost:8080', { ...optionsFromEnv(), ...options });
     log.#calls.nodes.followsFixture = true;
     return log;
@@ -59,6 +62,7 @@ export class Log {
 
   /** Stores the values of each stream: all of them once, or none. */
   async appendAll(values: Record<string, readonly unknown[]>, options: AppendOptions = {}): Promise<Appended> {
+    known.check(options, known.APPEND);
     return this.#queue.add(this.#calls.encode(values, options));
   }
 
@@ -72,6 +76,7 @@ export class Log {
    * Throws a `TrimmedError` if entries from the start on are trimmed. An erased entry keeps its place, and its `data` throws.
    */
   async *read<T = unknown>(streams?: string, options: ReadOptions = {}): AsyncGenerator<Entry<T>, void> {
+    known.check(options, known.READ);
     const witness = new Witness(options.logId, options.lastEntry);
     let page = await this.#firstPage<T>(streams, witness, options);
     const end = page.committed; // or writers could keep the read from ending
@@ -91,10 +96,12 @@ export class Log {
 
   /** Yields entries, the newest first. */
   async *readNewest<T = unknown>(streams?: string, options: NewestOptions = {}): AsyncGenerator<Entry<T>, void> {
-    const { limit = Infinity, start, until, signal } = options;
+    known.check(options, known.NEWEST);
+    const { limit = Infinity, start, since, until, signal } = options;
     const witness = new Witness();
     for (let left = limit, from = start === 'oldest' ? undefined : start; left > 0; ) {
-      const query = { order: 'newest', from, until: until?.toISOString(), limit: Math.min(left, PAGE_ENTRIES), erased: 'show', ...selected(options) };
+      const times = { since: since?.toISOString(), until: until?.toISOString() };
+      const query = { order: 'newest', from, ...times, limit: Math.min(left, PAGE_ENTRIES), erased: 'show', ...selected(options) };
       const page: Page<T> = await this.#calls.page(streams, witness, query, signal);
       yield* page.entries;
       left -= page.entries.length;
@@ -106,6 +113,7 @@ export class Log {
 
   /** As `read`, and then yields each new entry. It waits through outages of the log, and ends quietly at an abort. */
   async *follow<T = unknown>(streams?: string, options: FollowOptions = {}): AsyncGenerator<Entry<T>, void> {
+    known.check(options, known.FOLLOW);
     const warnings = new Warnings(`The follower of ${streams ?? 'the log'}`, this.#calls.warn);
     const isStopped = () => options.signal?.aborted || this.#calls.nodes.isClosed;
     const witness = new Witness(options.logId, options.lastEntry);
@@ -142,22 +150,36 @@ export class Log {
     decision: (entries: Entry<T>[]) => Decision | Promise<Decision>,
     options: CallOptions | DecideOptions = {},
   ): Promise<Appended | undefined> {
+    known.check(options, known.DECIDE);
     const start = { [stream]: (options as DecideOptions).start ?? 0 };
     return this.decideAll<T>([requireStream(stream)], async (entries) => ({ [stream]: await decision(entries[stream] ?? []) }), { ...options, start });
   }
 
   /** As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `appendAll`. */
   async decideAll<T = unknown>(streams: readonly string[], decision: DecisionOfAll<T>, options: DecideAllOptions = {}): Promise<Appended | undefined> {
+    known.check(options, known.DECIDE);
     return new Decider<T>(this.#calls, streams, options).run(decision, this.#queue);
   }
 
-  /** Erases the messages of a stream or a prefix. This cannot be undone. */
-  async erase(streams: string, options: EraseOptions = {}): Promise<Erased> {
-    return this.#erase({ streams }, options);
+  /** Erases the messages of one stream. This cannot be undone. */
+  async erase(stream: string, options: EraseOptions = {}): Promise<Erased> {
+    known.check(options, known.ERASE);
+    if (String(stream).includes('*')) throw new TypeError(`erase takes the name of one stream, not "${stream}"; for a prefix, call erasePrefix`);
+    return this.#erase({ streams: stream }, options);
+  }
+
+  /** As `erase`, for all streams whose names start with a prefix, such as `mail-`. */
+  async erasePrefix(prefix: string, options: EraseOptions = {}): Promise<Erased> {
+    known.check(options, known.ERASE);
+    if (typeof prefix !== 'string' || prefix === '' || prefix.includes('*')) {
+      throw new TypeError(`erasePrefix takes the beginning of names, not empty and without a *, such as "mail-"; not "${prefix}"`);
+    }
+    return this.#erase({ streams: `${prefix}*` }, options);
   }
 
   /** Erases one message. */
   async eraseEntry(offset: number, options: Omit<EraseOptions, 'until'> = {}): Promise<Erased> {
+    known.check(options, known.ERASE_ENTRY);
     return this.#erase({ offset }, options);
   }
 
@@ -169,7 +191,9 @@ export class Log {
   }
 
   /** Yields the streams whose names start with a prefix, in the order of their names, as one node knows them. */
-  async *streams(prefix = '', { signal, timeoutMs }: CallOptions = {}): AsyncGenerator<StreamInfo, void> {
+  async *streams(prefix = '', options: CallOptions = {}): AsyncGenerator<StreamInfo, void> {
+    known.check(options, known.CALL);
+    const { signal, timeoutMs } = options;
     for (let after: string | undefined = ''; after !== undefined; ) {
       const path: string = `v1/streams?${new URLSearchParams({ prefix, after, limit: String(PAGE_ENTRIES) })}`;
       const { streams } = (await this.#calls.nodes.call<{ streams: StreamInfo[] }>({ path, deadline: this.#calls.deadline(timeoutMs), signal })).body;
@@ -190,6 +214,7 @@ export class Log {
    * @returns settles after an abort, once the name is released
    */
   async consume<T = unknown>(name: string, streams: string, handler: (entry: Delivery<T>) => unknown, options: ConsumeOptions = {}): Promise<void> {
+    known.check(options, known.CONSUME);
     if (/GeneratorFunction/.test(Object.prototype.toString.call(handler))) throw new TypeError('A handler must not be a generator');
     const consumer = new Consumer(this.#calls, name, streams, handler as (entry: Delivery) => unknown, options);
     const run = consumer.run().finally(() => this.#consumers.delete(consumer));

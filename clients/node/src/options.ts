@@ -102,6 +102,8 @@ export interface NewestOptions extends Filter {
   limit?: number;
   /** The highest offset; by default the end of the log. `'oldest'` starts there too, and accepts that old entries are trimmed. */
   start?: number | 'oldest';
+  /** Only entries from this time on. */
+  since?: Date;
   /** Only entries from before this time. */
   until?: Date;
   signal?: AbortSignal;

@@ -41,14 +41,20 @@ const calls = {
   'append-each': (log, stream, values) => Promise.all(values.map((value) =>
     begin(log, stream, value).catch(({ type }) => type),
   )).then((outcomes) => outcomes.join(' ')),
+  'append-in-turn': async (log, stream, values) => {
+    const outcomes = [];
+    for (const value of values) outcomes.push(await begin(log, stream, value).catch(outcome));
+    return outcomes.join(' ');
+  },
   'append-all': (log, stream, [value, other, second]) => log.appendAll({ [stream]: [value], [other]: [second] }).then(ok),
   decide: (log, stream, _, { from = 0, erased }) =>
     log.decide(stream, (entries) => [`saw-${entries.length}`], { start: Number(from), acceptErased: !!erased }).then(ok),
-  'decide-all': (log, stream, [other]) => log.decideAll([stream, other], (all) => {
+  'decide-all': (log, stream, [other], { writes }) => log.decideAll([stream, other], (all) => {
     const saw = [`saw-${Object.values(all).flat().length}`];
-    return { [stream]: saw, [other]: saw };
+    return writes ? { [stream]: saw } : { [stream]: saw, [other]: saw };
   }).then(ok),
   erase: (log, stream) => log.erase(stream, { reason: 'a test' }).then(ok),
+  'erase-prefix': (log, prefix) => log.erasePrefix(prefix, { reason: 'a test' }).then(ok),
   streams: async (log, prefix) => {
     const names = [];
     for await (const { name } of log.streams(prefix)) names.push(name);
@@ -69,12 +75,13 @@ function outcome(error) {
   if (error instanceof RefusedError) return `refused ${error.type}`;
   if (error instanceof OutcomeUnknownError) return 'unknown';
   if (error instanceof UnavailableError) return 'unavailable';
+  if (error instanceof TypeError) return 'invalid';
   throw error;
 }
 
 for await (const line of createInterface(process.stdin)) {
   const [url, name, stream, ...words] = line.split(' ');
-  const log = new Log(url, { timeoutMs: 8_000 });
+  const log = new Log(url, { timeoutMs: name === 'append-in-turn' ? 30_000 : 8_000 });
   console.log(await calls[name](log, stream, words, Object.fromEntries(words.map((word) => word.split('=')))).catch(outcome));
   await log.close();
 }

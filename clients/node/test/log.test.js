@@ -391,3 +391,41 @@ test('on Windows, the fixture suggests only the remedy that works', async (t) =>
   Object.defineProperties(process, { platform: { value: 'win32' }, env: { value: {} } });
   await assert.rejects(TestLog.start(), /in a container or in WSL, and set REPLICATEDLOG_TEST_URL/);
 });
+
+test('the newest entries end at a time', async () => {
+  const timeOf = async (stream) => (await log.read(stream, { start: (await log.append(stream, 'old')).offset }).next()).value.timestamp;
+  const since = new Date(Number(await timeOf('a')) + 1);
+  while ((await timeOf('clock')) < since);
+  const values = Array.from({ length: 1_500 }, (_, i) => i);
+  await log.appendAll({ a: values });
+  for (const streams of ['a', 'a*']) assert.deepEqual(await data(log.readNewest(streams, { since })), values.toReversed());
+});
+
+test('an unknown option is an error in every call', async () => {
+  const calls = {
+    constructor: (options) => new Log('http://127.0.0.1:1', options),
+    fromEnv: (options) => Log.fromEnv(options),
+    append: (options) => log.append('a', 1, options),
+    appendAll: (options) => log.appendAll({ a: [1] }, options),
+    read: (options) => log.read('a', options).next(),
+    readNewest: (options) => log.readNewest('a', options).next(),
+    follow: (options) => log.follow('a', { signal: AbortSignal.abort(), ...options }).next(),
+    decide: (options) => log.decide('a', () => [1], options),
+    decideAll: (options) => log.decideAll(['a'], () => ({ a: [1] }), options),
+    erase: (options) => log.erase('a', options),
+    erasePrefix: (options) => log.erasePrefix('a', options),
+    eraseEntry: (options) => log.eraseEntry(0, options),
+    streams: (options) => log.streams('', options).next(),
+    consume: (options) => log.consume('c', 'a', () => {}, { signal: AbortSignal.abort(), ...options }),
+  };
+  assert.deepEqual(Object.getOwnPropertyNames(Log.prototype).filter((name) => !(name in calls)), ['ready', 'consumerFailures', 'close']);
+  for (const [name, call] of Object.entries(calls)) await assert.rejects(async () => call({ untill: new Date() }), /Unknown option "untill"/, name);
+  await assert.rejects(log.eraseEntry(0, { until: new Date() }), /Unknown option "until"/);
+  await assert.rejects(log.erase('a', 'a reason'), /must be an object/);
+  await assert.rejects(log.readNewest('a', 20).next(), /must be an object/);
+});
+
+test('erasing a prefix is a call of its own', async () => {
+  await assert.rejects(log.erase('customer-*'), /call erasePrefix/);
+  await assert.rejects(log.erasePrefix(''), /not empty/);
+});

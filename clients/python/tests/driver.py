@@ -84,15 +84,20 @@ async def call(log, name, stream, words, options):
         return " ".join(set(await outcomes(log, stream, map(str, range(1, int(words[0]) + 1)))))
     elif name == "append-each":
         return " ".join(await outcomes(log, stream, words))
+    elif name == "append-in-turn":
+        return " ".join([await outcome(call(log, "append", stream, [word], {})) for word in words])
     elif name == "append-all":
         await done(log.append_all({stream: [words[0]], words[1]: [words[2]]}))
     elif name == "decide":
         given = {"start": int(options.get("from", 0)), "accept_erased": "erased" in options}
         await done(log.decide(stream, lambda entries: [f"saw-{len(entries)}"], **given))
     elif name == "decide-all":
-        await done(log.decide_all([stream, words[0]], lambda all: dict.fromkeys(all, [f"saw-{sum(map(len, all.values()))}"])))
+        written = [stream] if "writes" in options else [stream, words[0]]
+        await done(log.decide_all([stream, words[0]], lambda all: dict.fromkeys(written, [f"saw-{sum(map(len, all.values()))}"])))
     elif name == "erase":
         await done(log.erase(stream, "a test"))
+    elif name == "erase-prefix":
+        await done(log.erase_prefix(stream, "a test"))
     elif name == "streams":
         found = [one async for one in log.streams(stream)] if IS_ASYNC else log.streams(stream)
         return " ".join(one.name for one in found)
@@ -110,16 +115,23 @@ async def call(log, name, stream, words, options):
     return "ok"
 
 
-async def run(url, name, stream, *words):
-    log = (client.AsyncLog if IS_ASYNC else client.Log)(url, timeout=8)
+async def outcome(result):
     try:
-        return await call(log, name, stream, words, dict(word.split("=") for word in words if "=" in word))
+        return await result
     except client.RefusedError as error:
         return f"refused {error.type}"
     except client.OutcomeUnknownError:
         return "unknown"
     except client.UnavailableError:
         return "unavailable"
+    except ValueError:
+        return "invalid"
+
+
+async def run(url, name, stream, *words):
+    log = (client.AsyncLog if IS_ASYNC else client.Log)(url, timeout=30 if name == "append-in-turn" else 8)
+    try:
+        return await outcome(call(log, name, stream, words, dict(word.split("=") for word in words if "=" in word)))
     finally:
         await done(log.close())
 

@@ -453,3 +453,21 @@ def test_says_why_a_consumer_is_held_up(log, hangs, why):
 def test_a_text_is_no_filter(log):
     with pytest.raises(TypeError, match="must be a dict"):
         log.read("a", where="type=paid")
+
+
+def test_the_newest_entries_end_at_a_time(log):
+    log.append("a", "old")
+    since = next(log.read("a")).time + timedelta(milliseconds=1)
+    while next(log.read("clock", start=log.append("clock", 0).offset)).time < since:
+        pass
+    log.append_all({"a": range(1_500)})
+
+    for streams in ("a", "a*"):
+        assert [entry.data for entry in log.read_newest(streams, since=since)] == list(reversed(range(1_500)))
+
+
+def test_erasing_a_prefix_is_a_call_of_its_own(log):
+    with pytest.raises(ValueError, match="call erase_prefix"):
+        log.erase("customer-*")
+    with pytest.raises(ValueError, match="not empty"):
+        log.erase_prefix("")

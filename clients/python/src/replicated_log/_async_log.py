@@ -11,7 +11,7 @@ from uuid import UUID
 
 from . import _settings
 from ._appends import Pending
-from ._calls import Calls, Start, Where, WriteConcern, filter_of
+from ._calls import Calls, Start, Where, WriteConcern, filter_of, one_stream, streams_with
 from ._consumer import Consumer, Options
 from ._decisions import Decision
 from ._eager import Later, eager
@@ -129,18 +129,20 @@ class AsyncLog:
         limit: int | None = None,
         *,
         start: int | Literal["oldest"] | None = None,
+        since: datetime | None = None,
         until: datetime | None = None,
         where: Where | None = None,
         contains: str | Sequence[str] | None = None,
         by: str | None = None,
         ignore_case: bool = False,
     ) -> AsyncIterator[Entry]:
-        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time.
+        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before `until`.
 
+        It ends at the time `since`.
         Raises TrimmedError if it reaches trimmed entries; `start="oldest"` accepts that, as in `read`.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._items(self._calls.read_newest(streams, selected, limit, start, until))
+        return self._items(self._calls.read_newest(streams, selected, limit, start, since, until))
 
     def follow(
         self,
@@ -203,8 +205,15 @@ class AsyncLog:
 
     @eager
     def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Later[Erased]:
-        """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
-        return self._erase(Ticket.draw(), self._calls.erase({"streams": streams}, until, reason))
+        """Erases the messages of one stream, or those from before a time. This cannot be undone."""
+        steps = self._calls.erase(one_stream(streams), until, reason)
+        return self._erase(Ticket.draw(), steps)
+
+    @eager
+    def erase_prefix(self, prefix: str, reason: str = "", *, until: datetime | None = None) -> Later[Erased]:
+        """As `erase`, for all streams whose names start with a prefix, such as "mail-"."""
+        steps = self._calls.erase(streams_with(prefix), until, reason)
+        return self._erase(Ticket.draw(), steps)
 
     @eager
     def erase_entry(self, offset: int, reason: str = "") -> Later[Erased]:

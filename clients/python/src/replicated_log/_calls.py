@@ -44,6 +44,20 @@ def require_stream(stream: str) -> str:
     return stream
 
 
+def one_stream(stream: str) -> Query:
+    """Selects a stream for an erasure. A name that comes from a user must not select more."""
+    if "*" in stream:
+        raise ValueError(f"erase takes the name of one stream, not {stream!r}; for a prefix, call erase_prefix")
+    return {"streams": stream}
+
+
+def streams_with(prefix: str) -> Query:
+    """Selects the streams with a prefix for an erasure."""
+    if not prefix or "*" in prefix:
+        raise ValueError(f"erase_prefix takes the beginning of names, not empty and without a *, such as 'mail-'; not {prefix!r}")
+    return {"streams": prefix + "*"}
+
+
 def path_of(streams: str | None) -> str:
     if streams is None:
         return "v1/entries?"
@@ -184,11 +198,12 @@ class Calls:
         selected: Query,
         limit: int | None,
         start: int | Literal["oldest"] | None,
+        since: datetime | None,
         until: datetime | None,
     ) -> Steps[None]:
         accepts_trim = start == "oldest"
         start = None if accepts_trim else start
-        query: Query = {**selected, "order": "newest", "until": _time(until), "erased": "show"}
+        query: Query = {**selected, "order": "newest", "since": _time(since), "until": _time(until), "erased": "show"}
         left = float("inf") if limit is None else limit
         witness = Witness()
         while left > 0:

@@ -10,7 +10,7 @@ from typing import Any, Literal
 from uuid import UUID
 
 from . import _settings
-from ._calls import Calls, Start, Where, WriteConcern, filter_of
+from ._calls import Calls, Start, Where, WriteConcern, filter_of, one_stream, streams_with
 from ._consumer import Consumer, Options
 from ._decisions import Decision
 from ._nodes import Nodes
@@ -118,18 +118,20 @@ class Log:
         limit: int | None = None,
         *,
         start: int | Literal["oldest"] | None = None,
+        since: datetime | None = None,
         until: datetime | None = None,
         where: Where | None = None,
         contains: str | Sequence[str] | None = None,
         by: str | None = None,
         ignore_case: bool = False,
     ) -> Iterator[Entry]:
-        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time.
+        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before `until`.
 
+        It ends at the time `since`.
         Raises TrimmedError if it reaches trimmed entries; `start="oldest"` accepts that, as in `read`.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._items(self._calls.read_newest(streams, selected, limit, start, until))
+        return self._items(self._calls.read_newest(streams, selected, limit, start, since, until))
 
     def follow(
         self,
@@ -187,8 +189,12 @@ class Log:
         return self._here().run(Decision(self._calls, streams, start or {}, accept_erased, timeout).of_all(decision))
 
     def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Erased:
-        """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
-        return self._here().erase(self._calls.erase({"streams": streams}, until, reason), self._calls.timeout)
+        """Erases the messages of one stream, or those from before a time. This cannot be undone."""
+        return self._here().erase(self._calls.erase(one_stream(streams), until, reason), self._calls.timeout)
+
+    def erase_prefix(self, prefix: str, reason: str = "", *, until: datetime | None = None) -> Erased:
+        """As `erase`, for all streams whose names start with a prefix, such as "mail-"."""
+        return self._here().erase(self._calls.erase(streams_with(prefix), until, reason), self._calls.timeout)
 
     def erase_entry(self, offset: int, reason: str = "") -> Erased:
         """Erases one message."""

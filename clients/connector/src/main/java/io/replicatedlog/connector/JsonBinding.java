@@ -10,6 +10,8 @@ import java.util.logging.Logger;
 /** The connector's own JSON Binding. Only this class names that API, which a platform may lack. */
 final class JsonBinding {
     private final Jsonb jsonb = JsonbBuilder.create();
+    private final EventMapper mapper =
+            EventMapper.among(wanted -> Optional.of(jsonb).filter(any -> wanted == Jsonb.class), Jsonb.class);
 
     private JsonBinding() {}
 
@@ -22,7 +24,7 @@ final class JsonBinding {
     }
 
     EventMapper mapper() {
-        return new EventMapper(jsonb::toJson, jsonb::fromJson);
+        return mapper;
     }
 
     void close() {

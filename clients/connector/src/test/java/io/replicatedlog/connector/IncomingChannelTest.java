@@ -112,7 +112,17 @@ public class IncomingChannelTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "placed", "null", "[1]", "{\"cents\":\"many\"}", "{\"id\":"})
+    @ValueSource(
+            strings = {
+                "",
+                "placed",
+                "null",
+                "[1]",
+                "{\"cents\":\"many\"}",
+                "{\"amount\":1900}",
+                "{\"cents\":19.99}",
+                "{\"id\":"
+            })
     void shouldFailAnEntryThatCannotBeDecodedAndKeepTheDemand(String message) {
         started(ORDERS);
 

@@ -23,6 +23,11 @@ final class DefaultMappers extends ClassValue<EventMapper> {
         EventMapper in(ClassLoader loader) throws ReflectiveOperationException;
     }
 
+    /** Makes an {@code ObjectReader} of Jackson. */
+    private interface Readers {
+        Object of(Class<?> target) throws IOException;
+    }
+
     private DefaultMappers() {}
 
     @Override
@@ -97,30 +102,25 @@ final class DefaultMappers extends ClassValue<EventMapper> {
         Method write = type.getMethod(isJackson ? "writeValueAsString" : "toJson", Object.class);
         Method read = type.getMethod(isJackson ? "readValue" : "fromJson", String.class, Class.class);
         EventMapper.Reading plain = (json, target) -> call(mapper, read, json, target);
+        StrictReading unconfigured = new StrictReading(plain);
         return new EventMapper(
                 event -> (String) call(mapper, write, event),
-                isJackson ? jacksonReading(type, mapper, isChosen).orElse(plain) : plain);
+                isJackson ? jacksonReading(type, mapper, isChosen).orElse(unconfigured) : unconfigured);
     }
 
     /**
-     * Reads as JSON Binding does: a missing primitive gets its default, and a time keeps its offset unless the application has chosen
+     * Reads as JSON Binding does: a fraction is no whole number, and a time keeps its offset unless the application has chosen
      * a time zone. The mapper may be a shared bean, so only a reader derived from it is configured.
      *
      * @return empty if this version of Jackson lacks one of the methods
      */
-    private static Optional<EventMapper.Reading> jacksonReading(
-            Class<?> type, Object mapper, Predicate<String> isChosen) {
+    private static Optional<StrictReading> jacksonReading(Class<?> type, Object mapper, Predicate<String> isChosen) {
         boolean isJackson3 = JACKSON_3.equals(type.getName());
         try {
             Method readerFor = type.getMethod("readerFor", Class.class);
             Class<?> readers = readerFor.getReturnType();
             Map<Method, Object> switches = new HashMap<>();
             Class<?> features = sibling(type, "DeserializationFeature");
-            if (isJackson3) {
-                switches.put(
-                        readers.getMethod("without", features),
-                        features.getField("FAIL_ON_NULL_FOR_PRIMITIVES").get(null));
-            }
             Object config = type.getMethod(isJackson3 ? "deserializationConfig" : "getDeserializationConfig")
                     .invoke(mapper);
             if (Boolean.FALSE.equals(
@@ -133,13 +133,20 @@ final class DefaultMappers extends ClassValue<EventMapper> {
             }
             switches.values().removeIf(feature -> isChosen.test(feature.toString()));
             Method read = readers.getMethod("readValue", String.class);
-            return Optional.of((json, target) -> {
+            Method with = readers.getMethod("with", features);
+            Method without = readers.getMethod("without", features);
+            Object failOnNull = features.getField("FAIL_ON_NULL_FOR_PRIMITIVES").get(null);
+            Object truncate = features.getField("ACCEPT_FLOAT_AS_INT").get(null);
+            Readers common = target -> {
                 Object reader = call(mapper, readerFor, target);
                 for (Map.Entry<Method, Object> off : switches.entrySet()) {
                     reader = call(reader, off.getKey(), off.getValue());
                 }
-                return call(reader, read, json);
-            });
+                return call(reader, without, truncate);
+            };
+            return Optional.of(new StrictReading(
+                    (json, target) -> call(call(common.of(target), with, failOnNull), read, json),
+                    (json, target) -> call(call(common.of(target), without, failOnNull), read, json)));
         } catch (ReflectiveOperationException e) {
             return Optional.empty();
         }

@@ -17,6 +17,7 @@ public record EventMapper(Writing writing, Reading reading) {
 
     /**
      * Returns the mapper of a framework's application: its bean of this class, of Jackson or of JSON Binding, or else a new mapper.
+     * Unless the bean is of this class, the result rejects a message that lacks a primitive field, or has a fraction for a whole number.
      *
      * @param beans returns the application's bean of a class
      * @param events a class whose loader knows the application's libraries
@@ -26,10 +27,10 @@ public record EventMapper(Writing writing, Reading reading) {
     }
 
     /**
-     * Returns the mapper like {@link #among(Function, Class)}. That method turns two defaults of Jackson off for reading, and a mapper does not
-     * tell whether the application has chosen them.
+     * Returns the mapper like {@link #among(Function, Class)}. That method turns Jackson's adjustment of time zones off for reading, and a mapper does not
+     * tell whether the application has chosen it.
      *
-     * @param isChosen takes the name of such a feature, such as {@code FAIL_ON_NULL_FOR_PRIMITIVES}; true leaves it as the mapper has it
+     * @param isChosen takes the name of that feature, {@code ADJUST_DATES_TO_CONTEXT_TIME_ZONE}; true leaves it as the mapper has it
      */
     public static EventMapper among(
             Function<Class<?>, Optional<?>> beans, Class<?> events, Predicate<String> isChosen) {

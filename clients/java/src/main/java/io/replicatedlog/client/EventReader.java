@@ -146,10 +146,11 @@ final class EventReader {
     }
 
     FieldNames namesOf(Class<?> type) {
-        return names.computeIfAbsent(type, any -> new FieldNames(type, mapper));
+        return names.computeIfAbsent(
+                type, any -> new FieldNames(type, mapper instanceof StrictReading strict ? strict.lenient() : mapper));
     }
 
-    private static Class<?> classOf(Type type) {
+    static Class<?> classOf(Type type) {
         if (type instanceof Class<?> plain) {
             return plain;
         }
@@ -159,13 +160,13 @@ final class EventReader {
         return type instanceof ParameterizedType generic ? classOf(generic.getRawType()) : Object.class;
     }
 
-    private static Type elementOf(Type container) {
+    static Type elementOf(Type container) {
         Type[] arguments =
                 container instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
         return arguments.length == 0 ? Object.class : arguments[arguments.length - 1];
     }
 
-    private static Type resolve(Type field, Type owner) {
+    static Type resolve(Type field, Type owner) {
         if (owner instanceof ParameterizedType generic) {
             int index = List.of(classOf(owner).getTypeParameters()).indexOf(field);
             return index < 0 ? field : generic.getActualTypeArguments()[index];

@@ -41,8 +41,20 @@ public class Events<E> {
     private final LogReader reader;
     private final EventClasses<E> classes;
     private final Predicate<String> isIgnored;
+    private final boolean acceptsGaps;
 
     Events(LogClient log, LogWriter writer, LogReader reader, EventClasses<E> classes, Predicate<String> isIgnored) {
+        this(log, writer, reader, classes, isIgnored, false);
+    }
+
+    private Events(
+            LogClient log,
+            LogWriter writer,
+            LogReader reader,
+            EventClasses<E> classes,
+            Predicate<String> isIgnored,
+            boolean acceptsGaps) {
+        this.acceptsGaps = acceptsGaps;
         this.log = log;
         this.writer = writer;
         this.reader = reader;
@@ -60,20 +72,34 @@ public class Events<E> {
         if (limit.toMillis() < 1) {
             throw new IllegalArgumentException("Invalid time-out " + limit + ": expected 1 ms or more");
         }
-        return new Events<>(log, writer, reader.withTimeout(limit.toMillis()), classes, isIgnored);
+        return new Events<>(log, writer, reader.withTimeout(limit.toMillis()), classes, isIgnored, acceptsGaps);
     }
 
     /** Returns these events, which skip the given types for which they have no class. {@code "*"} skips all, and logs each once. */
     public Events<E> ignoring(String... types) {
         List<String> named = List.of(types);
         return new Events<>(
-                log, writer, reader, classes, isIgnored.or(named::contains).or(type -> {
+                log,
+                writer,
+                reader,
+                classes,
+                isIgnored.or(named::contains).or(type -> {
                     boolean isSkipped = named.contains("*");
                     if (isSkipped) {
                         classes.reportSkipped(type);
                     }
                     return isSkipped;
-                }));
+                }),
+                acceptsGaps);
+    }
+
+    /**
+     * Returns these events, whose {@code read}, {@code readNewest} and {@code follow} leave out the erased and trimmed events of one
+     * stream, as they do for a prefix. Otherwise those calls throw a {@link RefusedException} of the type {@code erased} or {@code trimmed}
+     * when they reach the gap. A decision has its own {@link DecideOptions}.
+     */
+    public Events<E> acceptingGaps() {
+        return new Events<>(log, writer, reader, classes, isIgnored, true);
     }
 
     /** Appends an event, and returns once a majority of the nodes has stored it. */
@@ -140,17 +166,24 @@ public class Events<E> {
         return List.copyOf(all);
     }
 
-    /** Reads what the log still has of a stream or a prefix, like {@link #read(String, Bookmark)}. */
+    /** Reads a stream or a prefix from its start, like {@link #read(String, Bookmark)}. */
     public Stream<StoredEvent<E>> read(String streams) {
         return read(streams, Bookmark.START);
     }
 
-    /** Reads a stream or a prefix up to its present end, without the erased events. Further pages are read on demand, each with a deadline of its own. */
+    /**
+     * Reads a stream or a prefix up to its present end. Further pages are read on demand, each with a deadline of its own.
+     *
+     * @throws RefusedException if one stream has lost events; see {@link #acceptingGaps}
+     */
     public Stream<StoredEvent<E>> read(String streams, Bookmark from) {
         Feed feed = feed(streams);
         Function<Bookmark, FeedPage> pages =
                 place -> deadline().read(() -> feed.read(place, PAGE_ENTRIES, Level.LINEARIZABLE));
         FeedPage first = pages.apply(from);
+        if (first.trimmed() && rejectsGaps(streams)) {
+            throw gap("trimmed", streams, first.start());
+        }
         return Stream.iterate(
                         first,
                         Objects::nonNull,
@@ -158,29 +191,39 @@ public class Events<E> {
                 .flatMap(page -> typed(page.entries()));
     }
 
-    /** Reads the newest events of a stream or a prefix, the newest first. */
+    /**
+     * Reads the newest events of a stream or a prefix, the newest first.
+     *
+     * @throws RefusedException if one stream has lost some of those; see {@link #acceptingGaps}
+     */
     public List<StoredEvent<E>> readNewest(String streams, int limit) {
         Feed feed = feed(streams);
         Deadline deadline = deadline();
         int most = Math.min(limit, PAGE_ENTRIES);
-        return Stream.iterate(
-                        deadline.read(() -> feed.readNewest(most, Level.LINEARIZABLE)),
-                        Objects::nonNull,
-                        page -> page.hasMore()
-                                ? deadline.read(() -> feed.readBefore(page.next(), most, Level.LINEARIZABLE))
-                                : null)
-                .flatMap(page -> typed(page.entries()))
-                .limit(limit)
-                .toList();
+        List<StoredEvent<E>> found = new ArrayList<>();
+        NewestPage page = deadline.read(() -> feed.readNewest(most, Level.LINEARIZABLE));
+        while (true) {
+            typed(page.entries()).limit(limit - found.size()).forEach(found::add);
+            if (found.size() < limit && page.trimmed() && rejectsGaps(streams)) {
+                throw gap("trimmed", streams, -1);
+            }
+            if (found.size() == limit || !page.hasMore()) {
+                return List.copyOf(found);
+            }
+            Bookmark next = page.next();
+            page = deadline.read(() -> feed.readBefore(next, most, Level.LINEARIZABLE));
+        }
     }
 
     /**
      * Passes each event from a bookmark on to a handler, in the background, as {@link Feed#follow(Bookmark, Consumer)} does. The follower
-     * {@linkplain Follower#ended ends} at an unreadable event, and with a {@link RefusedException} if a trim overtakes it.
+     * {@linkplain Follower#ended ends} at an unreadable event, and with a {@link RefusedException} if a trim overtakes it,
+     * or one stream has lost events; see {@link #acceptingGaps}.
      */
     public Follower follow(String streams, Bookmark from, Consumer<? super StoredEvent<E>> handler) {
         AtomicBoolean hasPlace = new AtomicBoolean(from.offset() >= 0);
-        return log.feed(streams).follow(from, event -> {
+        Feed feed = log.feed(streams); // without the deadline of these events
+        return (rejectsGaps(streams) ? feed.withErased() : feed).follow(from, event -> {
             if (hasPlace.getAndSet(true) && event instanceof FeedEvent.Trimmed) {
                 long start = event.bookmark().offset();
                 throw new RefusedException(new ProblemDocument(
@@ -192,8 +235,11 @@ public class Events<E> {
                         -1,
                         ""));
             }
+            if (event instanceof FeedEvent.Trimmed && rejectsGaps(streams)) {
+                throw gap("trimmed", streams, event.bookmark().offset());
+            }
             if (event instanceof FeedEvent.Entry entry) {
-                typed(List.of(entry)).forEach(handler);
+                typed(entry).ifPresent(handler);
             }
         });
     }
@@ -215,9 +261,14 @@ public class Events<E> {
         });
     }
 
-    /** Erases what a stream or a prefix has so far, as {@link LogClient#erase(String, String)} does. */
-    public Erased erase(String streams, String reason) {
-        return deadline().change(() -> log.erase(streams, reason));
+    /** Erases what one stream has so far, as {@link LogClient#erase(String, String)} does. */
+    public Erased erase(String stream, String reason) {
+        return deadline().change(() -> log.erase(stream, reason));
+    }
+
+    /** Erases what all streams with a prefix have so far, as {@link LogClient#erasePrefix(String, String)} does. */
+    public Erased erasePrefix(String prefix, String reason) {
+        return deadline().change(() -> log.erasePrefix(prefix, reason));
     }
 
     /**
@@ -254,10 +305,26 @@ public class Events<E> {
     }
 
     private Stream<StoredEvent<E>> typed(List<FeedEvent.Entry> entries) {
-        return entries.stream()
-                .flatMap(entry -> toEvent(entry.message(), entry.offset(), entry.stream())
-                        .map(event -> new StoredEvent<>(event, entry))
-                        .stream());
+        return entries.stream().flatMap(entry -> typed(entry).stream());
+    }
+
+    /** Only a feed that {@linkplain #rejectsGaps rejects gaps} has erased entries. */
+    private Optional<StoredEvent<E>> typed(FeedEvent.Entry entry) {
+        if (entry.erased()) {
+            throw gap("erased", entry.stream(), -1);
+        }
+        return toEvent(entry.message(), entry.offset(), entry.stream()).map(event -> new StoredEvent<>(event, entry));
+    }
+
+    /** A state that is built from a part of a stream is wrong. Among the many streams of a prefix, gaps are normal. */
+    private boolean rejectsGaps(String streams) {
+        return !acceptsGaps && Selection.of(streams).isStream();
+    }
+
+    /** @param start the first offset of the log; -1 if unknown */
+    private static RefusedException gap(String type, String stream, long start) {
+        String why = stream + " has " + type + " events, so its state is unknown; acceptingGaps() reads without them";
+        return new RefusedException(new ProblemDocument(0, type, why, true, start, -1, stream));
     }
 
     private AtomicAppend atomic(Map<String, ? extends List<? extends E>> events) {
@@ -271,7 +338,8 @@ public class Events<E> {
     }
 
     private Feed feed(String streams) {
-        return new Feed(reader, Selection.of(streams));
+        Feed feed = new Feed(reader, Selection.of(streams));
+        return rejectsGaps(streams) ? feed.withErased() : feed;
     }
 
     private Deadline deadline() {

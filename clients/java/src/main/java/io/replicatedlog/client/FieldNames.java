@@ -6,8 +6,10 @@ import jakarta.json.JsonObjectBuilder;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,12 +29,23 @@ final class FieldNames {
     private static final int MAX_NAME_CHARACTERS = 200;
     private static final int MAX_CAUSES = 20;
     private static final int COMPARED_FRAMES = 3;
+    private static final List<String> RENAMING = List.of("JsonProperty", "JsonbProperty");
+    private static final List<String> CONVERTING =
+            List.of("JsonDeserialize", "JsonbTypeAdapter", "JsonbTypeDeserializer");
     private static final String MARKER = "replicated-log-probe?";
 
     private final Class<?> type;
     private final EventMapper.Reading mapper;
     private final List<Field> fields;
+
+    /** The names that annotations give to fields. */
+    private final Map<Field, String> renamed = new HashMap<>();
+
+    /** The fields that have a deserializer of the application. */
+    private final List<Field> converted;
+
     private final Map<String, Optional<Match>> matches = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> known = new ConcurrentHashMap<>();
     private final Map<String, Boolean> declared = new ConcurrentHashMap<>();
 
     /** A Java field, and the name that the mapper reads it from. */
@@ -42,6 +55,27 @@ final class FieldNames {
         this.type = type;
         this.mapper = mapper;
         this.fields = fieldsOf(type).distinct().toList();
+        fields.forEach(field -> annotatedName(field).ifPresent(name -> renamed.put(field, name)));
+        this.converted = fields.stream()
+                .filter(field -> Stream.of(field.getAnnotations())
+                        .anyMatch(mark ->
+                                CONVERTING.contains(mark.annotationType().getSimpleName())))
+                .toList();
+    }
+
+    private static Optional<String> annotatedName(Field field) {
+        for (Annotation mark : field.getAnnotations()) {
+            if (RENAMING.contains(mark.annotationType().getSimpleName())) {
+                try {
+                    return Optional.of(String.valueOf(
+                                    mark.annotationType().getMethod("value").invoke(mark)))
+                            .filter(name -> !name.isEmpty());
+                } catch (ReflectiveOperationException e) {
+                    return Optional.empty(); // an annotation of another library
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static Stream<Field> fieldsOf(Class<?> type) {
@@ -83,6 +117,58 @@ final class FieldNames {
                                         && match.field().getName().equals(name))
                                 .isPresent()
                         || isKnown(name, stored));
+    }
+
+    /** Returns the field that the mapper reads from a name, unless the application converts that field itself. */
+    Optional<Field> plainField(String name, JsonObject stored) {
+        return renamed.entrySet().stream()
+                .filter(field -> field.getValue().equals(name))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .or(() -> match(name, stored).map(Match::field))
+                .filter(field -> !converted.contains(field));
+    }
+
+    /** Returns a primitive field that the mapper reads, and for which a stored object has no value. */
+    Optional<String> missingPrimitive(JsonObject stored) {
+        return fields.stream()
+                .filter(field -> field.getType().isPrimitive()
+                        && field.getDeclaringClass().isAssignableFrom(type)
+                        && isMissing(field, stored))
+                .map(Field::getName)
+                .findFirst();
+    }
+
+    private boolean isMissing(Field field, JsonObject stored) {
+        String spelling = match(field.getName(), stored).map(Match::name).orElse(field.getName());
+        String name = renamed.getOrDefault(field, spelling);
+        return !hasValue(stored, name)
+                && (reads(name, stored) || reads(spelling, stored))
+                && stored.keySet().stream()
+                        .noneMatch(
+                                other -> hasValue(stored, other) && mayStandFor(other, field) && reads(other, stored));
+    }
+
+    private static boolean hasValue(JsonObject stored, String name) {
+        return stored.containsKey(name) && !stored.isNull(name);
+    }
+
+    /** A name that belongs to no field may be an alias of any. */
+    private boolean mayStandFor(String name, Field field) {
+        return fieldFor(name)
+                .map(field::equals)
+                .orElseGet(() -> !EventClasses.TYPE.equals(name) && !renamed.containsValue(name));
+    }
+
+    private boolean reads(String name, JsonObject stored) {
+        Boolean isRead = known.get(name);
+        if (isRead == null) {
+            isRead = isKnown(name, stored);
+            if (known.size() < MAX_NAMES && name.length() <= MAX_NAME_CHARACTERS) {
+                known.put(name, isRead);
+            }
+        }
+        return isRead;
     }
 
     private Optional<Field> fieldFor(String name) {

@@ -272,21 +272,21 @@ public class LogClient implements AutoCloseable {
     }
 
     /**
-     * Erases the messages that a stream, or all streams with a prefix, have so far. This cannot be undone, and needs the role
+     * Erases the messages that one stream has so far. This cannot be undone, and needs the role
      * {@code log-eraser} or {@code log-admin}. The erasure keeps its place among this client's appends.
      *
      * <pre>{@code
      * log.erase("customer-17", "request 4711");
      * }</pre>
      *
-     * @param streams the name of a stream, or the beginning of names followed by {@code *}
      * @param reason stays in the log for ever; empty for none
      * @return completes once the erasure is committed. Completes exceptionally with a {@link RefusedException} of the type
      *     {@code nothing-to-erase} if no message is selected. After an {@link OutcomeUnknownException}, call the method again:
      *     that refusal then means that the messages are erased
+     * @throws IllegalArgumentException if the name has a {@code *}; see {@link #erasePrefix(String, String)}
      */
-    public CompletionStage<Erased> erase(String streams, String reason) {
-        return erase(ClientJson.newObject().add("streams", streams), reason);
+    public CompletionStage<Erased> erase(String stream, String reason) {
+        return erase(oneStream(stream), reason);
     }
 
     /**
@@ -294,19 +294,48 @@ public class LogClient implements AutoCloseable {
      *
      * @param until not in the future
      */
-    public CompletionStage<Erased> erase(String streams, Instant until, String reason) {
-        return erase(ClientJson.newObject().add("streams", streams).add("until", until.toString()), reason);
+    public CompletionStage<Erased> erase(String stream, Instant until, String reason) {
+        return erase(oneStream(stream).add("until", until.toString()), reason);
+    }
+
+    /**
+     * Erases all streams whose names start with a prefix, such as {@code mail-}; otherwise like {@link #erase(String, String)}.
+     *
+     * @throws IllegalArgumentException if the prefix is empty, or has a {@code *}
+     */
+    public CompletionStage<Erased> erasePrefix(String prefix, String reason) {
+        return erase(streamsWith(prefix), reason);
+    }
+
+    /** Erases the messages from before a time, like {@link #erasePrefix(String, String)}. */
+    public CompletionStage<Erased> erasePrefix(String prefix, Instant until, String reason) {
+        return erase(streamsWith(prefix).add("until", until.toString()), reason);
+    }
+
+    /** A name that comes from a user must not select more than one stream. */
+    private static JsonObjectBuilder oneStream(String stream) {
+        if (stream.contains("*")) {
+            throw new IllegalArgumentException(
+                    "erase takes the name of one stream, not \"" + stream + "\"; for a prefix, call erasePrefix");
+        }
+        return ClientJson.newObject().add("streams", stream);
+    }
+
+    private static JsonObjectBuilder streamsWith(String prefix) {
+        if (prefix.isEmpty() || prefix.contains("*")) {
+            throw new IllegalArgumentException("erasePrefix takes the beginning of names, not empty and without a *,"
+                    + " such as \"mail-\"; not \"" + prefix + '"');
+        }
+        return ClientJson.newObject().add("streams", prefix + '*');
     }
 
     /**
      * Erases the messages before a bookmark, like {@link #erase(String, String)}, also those that the log has trimmed. A call that
      * comes late or twice erases no newer entry, and none of another log.
      */
-    public CompletionStage<Erased> eraseBefore(String streams, Bookmark end, String reason) {
-        JsonObjectBuilder selection = ClientJson.newObject()
-                .add("streams", streams)
-                .add("before", end.offset())
-                .add("trimmed", true);
+    public CompletionStage<Erased> eraseBefore(String stream, Bookmark end, String reason) {
+        JsonObjectBuilder selection =
+                oneStream(stream).add("before", end.offset()).add("trimmed", true);
         return erase(end.logId().isEmpty() ? selection : selection.add("logId", end.logId()), reason, end.lastEntry());
     }
 

@@ -74,6 +74,20 @@ public class EventPortabilityTest {
 
     public record Plain(long cents) {}
 
+    public record Boxed(Long cents, String note) {}
+
+    public record Nested(List<Plain> parts) {}
+
+    public record Renamed(
+            @JsonProperty("amount") @JsonbProperty("amount") long cents) {}
+
+    public record Aliased(@JsonAlias("amount") long cents) {}
+
+    public static class Mutable {
+        public long cents;
+        public transient int cached;
+    }
+
     public record Some(
             long cents,
 
@@ -174,16 +188,46 @@ public class EventPortabilityTest {
     }
 
     @ParameterizedTest
-    @MethodSource("defaults")
-    void shouldGiveAnAddedPrimitiveItsDefault(Object mapper) {
-        assertThat(read(Plain.class, mapper, "{'type':'plain'}")).isEqualTo(new Plain(0));
+    @MethodSource({"defaults", "strict"})
+    void shouldInventNoNumber(Object mapper) {
+        for (String fields : List.of("'amount':1900", "'cents':19.99", "'cents':null", "'eventId':'e'")) {
+            assertUnreadable(Plain.class, mapper, "{'type':'plain'," + fields + "}");
+            assertUnreadable(Some.class, mapper, "{'type':'some'," + fields + "}");
+            assertUnreadable(Mutable.class, mapper, "{'type':'mutable'," + fields + "}");
+            assertUnreadable(Account.class, mapper, "{'type':'opened'," + fields + "}");
+            assertUnreadable(Nested.class, mapper, "{'type':'nested','parts':[{'cents':1},{" + fields + "}]}");
+        }
+        assertUnreadable(Boxed.class, mapper, "{'type':'boxed','cents':19.99}");
+        assertUnreadable(Renamed.class, mapper, "{'type':'renamed'}");
+        assertUnreadable(Renamed.class, mapper, "{'type':'renamed','amount':19.99}");
+        assertUnreadable(Plain.class, mapper, "{'type':'plain','cents':9223372036854775808}");
+        assertThatThrownBy(() -> read(Plain.class, mapper, "{'type':'plain'}"))
+                .hasStackTraceContaining("field cents of Plain. If it may be absent, give it a boxed type");
     }
 
-    /** Jackson 3.1 treats a missing primitive as this null, while 3.3 tells them apart. */
-    @Test
-    void shouldReadANullPrimitiveWithJackson3AsJackson2Does() {
-        assertThat(read(Plain.class, new JsonMapper(), "{'type':'plain','cents':null}"))
-                .isEqualTo(new Plain(0));
+    private static void assertUnreadable(Class<?> type, Object mapper, String json) {
+        assertThatThrownBy(() -> read(type, mapper, json), "%s", json).isInstanceOf(UnreadableEventException.class);
+    }
+
+    @ParameterizedTest
+    @MethodSource({"defaults", "strict"})
+    void shouldReadAZeroAndAnAbsentBoxedField(Object mapper) {
+        assertThat(read(Plain.class, mapper, "{'type':'plain','cents':0}")).isEqualTo(new Plain(0));
+        assertThat(read(Renamed.class, mapper, "{'type':'renamed','amount':0}")).isEqualTo(new Renamed(0));
+        assertThat(read(Boxed.class, mapper, "{'type':'boxed'}")).isEqualTo(new Boxed(null, null));
+        assertThat(read(Mutable.class, mapper, "{'type':'mutable','cents':3}").cents)
+                .isEqualTo(3);
+    }
+
+    static Stream<Object> jacksons() {
+        return Stream.of(jackson2(), new JsonMapper());
+    }
+
+    @ParameterizedTest
+    @MethodSource("jacksons")
+    void shouldNotMissAnAliasedPrimitive(Object mapper) {
+        assertThat(read(Aliased.class, mapper, "{'type':'aliased','amount':1900}"))
+                .isEqualTo(new Aliased(1900));
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -49,6 +50,13 @@ class TypedOutboxIT extends WithPostgres {
     @AfterEach
     void close() {
         log.close();
+    }
+
+    @Test
+    void shouldEraseNoPrefix() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> transactions.run(() -> outbox.erase("order-*", "a request")))
+                .withStackTraceContaining("stream_name_is_valid");
     }
 
     @ParameterizedTest

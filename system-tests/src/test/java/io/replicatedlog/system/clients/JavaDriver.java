@@ -11,7 +11,6 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.NewestPage;
 import io.replicatedlog.client.OutcomeUnknownException;
 import io.replicatedlog.client.RefusedException;
@@ -45,19 +44,22 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                 .map(word -> word.split("="))
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> options.put(parts[0], parts[1]));
-        try (LogClient log =
-                LogClient.builder(words.get(0)).timeout(Duration.ofSeconds(8)).build()) {
+        try (LogClient log = LogClient.builder(words.get(0))
+                .timeout(Duration.ofSeconds("append-in-turn".equals(words.get(1)) ? 30 : 8))
+                .build()) {
             return new JavaDriver(log, words.get(2), words.subList(3, words.size()), options).run(words.get(1));
         } catch (CompletionException e) {
-            if (e.getCause() instanceof RefusedException refused) {
-                return "refused " + refused.type();
-            }
-            return e.getCause() instanceof LogReplacedException
-                    ? "refused log-replaced"
-                    : e.getCause() instanceof OutcomeUnknownException
-                            ? "unknown"
-                            : e.getCause().toString();
+            return outcome(e.getCause());
+        } catch (IllegalArgumentException e) {
+            return "invalid";
         }
+    }
+
+    private static String outcome(Throwable failure) {
+        if (failure instanceof RefusedException refused) {
+            return "refused " + refused.type();
+        }
+        return failure instanceof OutcomeUnknownException ? "unknown" : failure.toString();
     }
 
     private String run(String name) {
@@ -68,6 +70,10 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                 yield OK;
             }
             case "append-each" -> appendEach(words.stream());
+            case "append-in-turn" ->
+                words.stream()
+                        .map(value -> join(begin(value).exceptionally(failure -> outcome(NoAnswer.unwrap(failure)))))
+                        .collect(joining(" "));
             case "append-many" ->
                 appendEach(IntStream.rangeClosed(1, Integer.parseInt(words.get(0)))
                                 .mapToObj(Integer::toString))
@@ -75,13 +81,14 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
             case "decide" -> decide();
             case "decide-all" -> decideAll(words.get(0));
             case "erase" -> join(log.erase(stream, "a test").thenApply(erased -> OK));
+            case "erase-prefix" -> join(log.erasePrefix(stream, "a test").thenApply(erased -> OK));
             case "streams" ->
                 join(log.streams(stream, "", PAGE)).stream()
                         .map(StreamInfo::name)
                         .collect(joining(" "));
             case "view" -> view();
             case "read" -> read(feed().withErased());
-            case "newest" -> newest(feed(), Integer.parseInt(words.get(0)));
+            case "newest" -> newest(feed().withErased(), Integer.parseInt(words.get(0)));
             case "follow" -> follow(Integer.parseInt(words.get(0)));
             default -> consume(Integer.parseInt(words.get(0)));
         };
@@ -145,7 +152,8 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
     private String decideAll(String other) {
         join(log.decide(List.of(stream, other), new DecideOptions(), all -> {
             String saw = "saw-" + (all.get(stream).size() + all.get(other).size());
-            return new AtomicAppend().add(stream, saw).add(other, saw);
+            AtomicAppend first = new AtomicAppend().add(stream, saw);
+            return options.containsKey("writes") ? first : first.add(other, saw);
         }));
         return OK;
     }
@@ -169,9 +177,13 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
         while (page == null || page.hasMore()) {
             Bookmark from = page == null ? new Bookmark(options.getOrDefault("log", ""), 0) : page.next();
             page = join(feed.read(from, PAGE, Level.LINEARIZABLE));
-            page.entries().forEach(entry -> found.add(entry.erased() ? "(erased)" : entry.message()));
+            page.entries().forEach(entry -> found.add(textOf(entry)));
         }
         return String.join(" ", found);
+    }
+
+    private static String textOf(FeedEvent.Entry entry) {
+        return entry.erased() ? "(erased)" : entry.message();
     }
 
     private String newest(Feed feed, int count) {
@@ -183,7 +195,7 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                     page == null
                             ? feed.readNewest(limit, Level.LINEARIZABLE)
                             : feed.readBefore(page.next(), limit, Level.LINEARIZABLE));
-            page.entries().forEach(entry -> found.add(entry.message()));
+            page.entries().forEach(entry -> found.add(textOf(entry)));
         }
         return page.trimmed() && !options.containsKey("trimmed") ? "refused trimmed" : String.join(" ", found);
     }
@@ -191,8 +203,8 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
     private String follow(int count) {
         List<String> found = new ArrayList<>();
         CompletableFuture<String> result = new CompletableFuture<>();
-        feed().follow(Bookmark.START, event -> {
-            if (event instanceof FeedEvent.Entry entry && found.add(entry.message()) && found.size() == count) {
+        feed().withErased().follow(Bookmark.START, event -> {
+            if (event instanceof FeedEvent.Entry entry && found.add(textOf(entry)) && found.size() == count) {
                 result.complete(String.join(" ", found));
             }
         });

@@ -236,7 +236,7 @@ class PackagedClientsIT {
                     .output(page.matches("develop/consumers|.*README") ? 124 : 0);
             assertThat(output).doesNotContain("Error");
             if (page.endsWith("README")) {
-                assertThat(output).contains("order-17 {'type': 'paid'}");
+                assertThat(output).contains("order-17 {'type': 'paid', 'cents': 1200}");
             }
         });
     }

@@ -51,13 +51,20 @@ final class ScenarioRun {
     void run(List<String> steps) throws IOException {
         replaceTheLog();
         try (LogClient log = LogClient.of(cluster.primary().url());
-                FaultyProxy proxy = new FaultyProxy(
-                        cluster.secondary(1).url(), () -> join(log.stream("a").append("other")))) {
+                FaultyProxy proxy = new FaultyProxy(cluster.secondary(1).url(), fault -> meddle(log, fault))) {
             for (String step : steps) {
                 run(step, log, proxy);
             }
             beside.join();
         }
+    }
+
+    /** Each of these faults includes an append by another writer. */
+    private void meddle(LogClient log, String fault) {
+        if ("replace".equals(fault)) {
+            replaceTheLog();
+        }
+        join(log.stream("a").append("other"));
     }
 
     private void run(String step, LogClient log, FaultyProxy proxy) throws IOException {
@@ -89,6 +96,13 @@ final class ScenarioRun {
             case "paused" -> assertThat(proxy.pauses().totalMs()).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));
             case "pauses-grew" ->
                 assertThat(proxy.pauses().growthMs()).as(step).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));
+            case "since" ->
+                assertThat(proxy.sinces())
+                        .isNotEmpty()
+                        .allSatisfy(since ->
+                                assertThat(since).isBetween(Long.valueOf(words.get(1)), Long.valueOf(words.get(2))));
+            case "linearizable" ->
+                assertThat(proxy.reads()).isNotEmpty().allMatch(query -> query.contains("level=linearizable"));
             case "admin" -> administer(log, words);
             case "log" ->
                 assertThat(join(log.stream(words.get(1)).readAll()).entries())

@@ -3,6 +3,7 @@ package io.replicatedlog.system.clients;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
@@ -23,15 +24,18 @@ import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,21 +129,70 @@ class TypedEventsIT {
         soon().until(() ->
                 cluster.members.stream().allMatch(node -> node.admin().cluster().getInt("start") == start));
 
-        Map.of("order-1", "trimmed", "order-2", "erased")
-                .forEach((stream, type) -> assertThatThrownBy(() -> orders.history(stream))
-                        .isInstanceOfSatisfying(
-                                RefusedException.class,
-                                e -> assertThat(e.type()).isEqualTo(type)));
+        assertGap("order-1", "trimmed");
+        assertGap("order-2", "erased");
         assertThat(orders.read("order-*").map(StoredEvent::data)).containsExactly(new Shipped(), new Shipped());
         assertThat(orders.decide("order-2", new DecideOptions().acceptErased(), past -> past))
                 .isPresent();
 
         List<Order> seen = new CopyOnWriteArrayList<>();
-        Follower follower = orders.follow("order-1", Bookmark.START, event -> seen.add(event.data()));
+        Follower follower = orders.acceptingGaps().follow("order-1", Bookmark.START, event -> seen.add(event.data()));
         log.stream("order-1").append("no event");
         assertThatThrownBy(() -> follower.ended().toCompletableFuture().get())
                 .hasCauseInstanceOf(UnreadableEventException.class);
         assertThat(seen).containsExactly(new Shipped());
+    }
+
+    private void assertGap(String stream, String type) {
+        assertThat(List.<ThrowingCallable>of(
+                        () -> orders.history(stream),
+                        () -> orders.read(stream).toList(),
+                        () -> orders.readNewest(stream, 2),
+                        () -> orders.follow(stream, Bookmark.START, event -> {})
+                                .ended()
+                                .toCompletableFuture()
+                                .get(30, TimeUnit.SECONDS)))
+                .map(call -> catchThrowable(call))
+                .map(thrown -> thrown instanceof ExecutionException ? thrown.getCause() : thrown)
+                .allSatisfy(thrown -> assertThat(thrown)
+                        .isInstanceOfSatisfying(
+                                RefusedException.class,
+                                e -> assertThat(e.type()).isEqualTo(type)));
+        assertThat(orders.readNewest(stream, 1)).map(StoredEvent::data).containsExactly(new Shipped());
+        assertThat(orders.acceptingGaps().read(stream).map(StoredEvent::data)).containsExactly(new Shipped());
+        assertThat(orders.acceptingGaps().readNewest(stream, 2)).hasSize(1);
+    }
+
+    @Test
+    void shouldFindNoGapInAStreamThatBeganAfterATrim() throws Exception {
+        orders.append("order-1", new Paid(1));
+        long start = orders.append("order-1", new Paid(2)).offset();
+        DatabaseCommands.post(cluster.awaitPrimary().admin(), "trim", "{'before':" + start + "}");
+        soon().until(() ->
+                cluster.members.stream().allMatch(node -> node.admin().cluster().getInt("start") == start));
+        orders.append("order-2", new Shipped());
+        CompletableFuture<Order> followed = new CompletableFuture<>();
+
+        orders.follow("order-2", Bookmark.START, event -> followed.complete(event.data()));
+
+        assertThat(followed.get(30, TimeUnit.SECONDS)).isEqualTo(new Shipped());
+        assertThat(orders.read("order-2")).hasSize(1);
+        assertThat(orders.readNewest("order-2", 2)).hasSize(1);
+    }
+
+    @Test
+    void shouldEraseAPrefixOnlyWithItsOwnCall() {
+        orders.append("order-1", new Paid(1));
+
+        assertThatThrownBy(() -> orders.erase("order-*", "")).hasMessageContaining("call erasePrefix");
+        assertThatThrownBy(() -> log.erase("order-*", Instant.now(), "")).hasMessageContaining("call erasePrefix");
+        assertThatThrownBy(() -> log.eraseBefore("order-*", new Bookmark("", 1), ""))
+                .hasMessageContaining("call erasePrefix");
+        assertThatThrownBy(() -> orders.erasePrefix("", "")).hasMessageContaining("not empty");
+        assertThat(orders.read("order-*")).hasSize(1);
+
+        orders.erasePrefix("order-", "");
+        assertThat(orders.read("order-*")).isEmpty();
     }
 
     @Test

@@ -53,7 +53,6 @@ final class MessagingContract {
     }
 
     private Stream<DynamicTest> scenarios() {
-        boolean isJackson = adapter.isSpring() || !adapter.hasFramework();
         return Stream.of(
                         scenario("ended", adapter.hasFramework(), this::rejectsAnAppendAfterTheCommit),
                         scenario("silent", true, this::reportsEachRejectedAppend),
@@ -70,7 +69,7 @@ final class MessagingContract {
                         scenario("timeout", true, this::countsATimeoutOfTheTransactionAsAnAttempt),
                         scenario("version", adapter.hasJpa(), this::retriesVersionConflictsWithoutAnAttempt),
                         scenario("revoked", true, this::worksWithoutTheRightToEndSessions),
-                        scenario("required", isJackson, this::letsTheMapperRejectAMissingAmount),
+                        scenario("required", true, this::letsTheMapperRejectAMissingAmount),
                         scenario("rename", true, this::dropsEventsThatAreRewrittenUnderANewType),
                         scenario("erasure", true, this::holdsWhatARestoredLogHolds),
                         scenario("early", adapter == ContractAdapter.LIBERTY, this::hasTheContextWhileAnEjbStarts),

@@ -78,7 +78,7 @@ class ErasingClientIT {
         assertThat(page.entries()).map(FeedEvent.Entry::erasure).containsExactly(false, false, true);
         assertThat(erased.offset()).isEqualTo(first + 2);
         assertThat(join(log.stream("mail-2").readAll()).erased()).isTrue();
-        assertThatThrownBy(() -> join(log.erase("mail-*", Instant.EPOCH, "")))
+        assertThatThrownBy(() -> join(log.erasePrefix("mail-", Instant.EPOCH, "")))
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining("No message of mail-* from before");
     }
