@@ -37,7 +37,7 @@ final class RelayOutbox extends DatabaseCommand {
             description = "Send the rows in doubt. The command names this offset when it stops.")
     Long resend;
 
-    @Option(names = "--pin", description = "Tie the tables to this database, so that a copy of them sends nothing.")
+    @Option(names = "--pin", description = "Fail if the tables are too old to be pinned. Others are always pinned.")
     boolean pins;
 
     @Option(
@@ -61,7 +61,7 @@ final class RelayOutbox extends DatabaseCommand {
         }
 
         isOnce |= movesPin; // so that the option stays out of a supervisor's command, which a copy would inherit
-        Relay.Pin pin = pins ? Relay.Pin.SET_IF_MISSING : Relay.Pin.LEAVE;
+        Relay.Pin pin = pins ? Relay.Pin.REQUIRED : Relay.Pin.IF_POSSIBLE;
         Relay.Settings settings = new Relay.Settings(
                 name,
                 keep.duration(),

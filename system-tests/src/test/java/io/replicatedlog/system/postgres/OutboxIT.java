@@ -200,8 +200,8 @@ class OutboxIT extends BesideDatabase {
     }
 
     @Test
-    void shouldSendNothingFromACopyOfPinnedTables() {
-        assertThat(relay("--pin")).contains("Pinned");
+    void shouldSendNothingFromACopyOfTheTables() {
+        assertThat(relay("")).contains("Pinned");
         Path dump = db.dump();
         db.restore(dump);
         db.sql(insert("order-1 real"));
@@ -210,16 +210,14 @@ class OutboxIT extends BesideDatabase {
         db.restore(dump);
         db.sql(insert("order-2 masked") + "SELECT outbox_erase('order-1')");
 
-        assertThat(embedded(commands.outbox(db.url(), "--pin --create")).output(1))
-                .contains("is a copy", "--move-pin");
+        assertThat(embedded(commands.outbox(db.url(), "--create")).output(1)).contains("is a copy", "--move-pin");
         assertThat(orders(log)).containsExactly("order-1 real");
 
         embedded(commands.outbox(db.url(), "--move-pin")).output();
         assertThat(orders(log)).containsExactly("order-2 masked");
 
         db.sql("TRUNCATE outbox, outbox_state, outbox_lost;" + insert("order-3 of another stage"));
-        assertThat(embedded(commands.outbox(db.url(), "--pin --create")).output(1))
-                .contains("Check the log's URL");
+        assertThat(embedded(commands.outbox(db.url(), "--create")).output(1)).contains("Check the log's URL");
         assertThat(orders(log)).containsExactly("order-2 masked");
     }
 

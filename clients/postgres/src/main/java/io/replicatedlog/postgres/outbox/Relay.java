@@ -91,8 +91,9 @@ public final class Relay implements Work {
 
     /** What the start does about the pin, which ties the tables to their database. */
     public enum Pin {
-        LEAVE,
-        SET_IF_MISSING,
+        /** Sets a missing pin, except in tables of 0.6.0, which have no column for it. */
+        IF_POSSIBLE,
+        REQUIRED,
         MOVE
     }
 
@@ -121,12 +122,13 @@ public final class Relay implements Work {
         if (mayBegin && schema.begin(database, "sent_at IS NOT NULL")) {
             notes.accept("The table " + schema.table() + " had no state, and begins as a new outbox");
         }
-        if (!table.isMigrated()) {
+        boolean isMigrated = table.isMigrated();
+        if (!isMigrated) {
             warnings.accept("The table " + schema.table()
                     + " is of release 0.6.0. Its SERIALIZABLE writers abort each other, it cannot be pinned, and a stopped outbox can miss a revert of the log. Run the SQL of: "
                     + schema.migrationCommand());
         }
-        if (settings.pin() != Pin.LEAVE) {
+        if (isMigrated || settings.pin() != Pin.IF_POSSIBLE) {
             table.pin(settings.pin() == Pin.MOVE).ifPresent(place -> notes.accept("Pinned the outbox to " + place));
         }
         requireName(table.state());

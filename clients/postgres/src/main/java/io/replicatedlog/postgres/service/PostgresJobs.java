@@ -95,7 +95,7 @@ public final class PostgresJobs implements TableJob.Source {
                 settings.required("name", name -> endOfStream(Relay.RECEIPTS, name)),
                 settings.orElse("keep", "7d", PostgresJobs::age),
                 OptionalLong.empty(),
-                settings.isOn("pin", false) ? Relay.Pin.SET_IF_MISSING : Relay.Pin.LEAVE);
+                settings.isOn("pin", false) ? Relay.Pin.REQUIRED : Relay.Pin.IF_POSSIBLE);
         return new Described(
                 "outbox:" + relay.name(),
                 settings,
