@@ -29,7 +29,7 @@ function slowness({ cause, ms, usualMs }) {
 
 function erasing({ pendingErasures = 0, keptFiles = [] }) {
   return (pendingErasures ? `; pending erasures: ${number.format(pendingErasures)}` : '')
-    + (keptFiles.length ? `; files that no erasure changes: ${keptFiles.join(', ')}` : '');
+    + (keptFiles.length ? `; kept files: ${keptFiles.join(', ')}` : '');
 }
 
 function statesOf(cluster, told = null) {

@@ -327,9 +327,16 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    /** The files with entries that were removed from the log and kept for an operator. No erasure changes them. */
+    /** The files with entries that were removed from the log and kept for an operator. */
     public List<String> keptFiles() {
         return keptFiles;
+    }
+
+    /** Those of the {@link #keptFiles} that may have erased messages: they await a rewrite, or another program has made them. */
+    public List<String> unerasedFiles() {
+        return keptFiles.stream()
+                .filter(name -> !files.orElseThrow().log().isErased(name))
+                .toList();
     }
 
     /**

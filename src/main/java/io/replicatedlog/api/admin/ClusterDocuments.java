@@ -105,6 +105,7 @@ public final class ClusterDocuments {
         "pendingErasures",
         "erasedBefore",
         "keptFiles",
+        "unerasedFiles",
         "keptIn",
         "lastBackup",
         "diverged"
@@ -117,6 +118,7 @@ public final class ClusterDocuments {
             Integer pendingErasures,
             Long erasedBefore,
             List<String> keptFiles,
+            List<String> unerasedFiles,
             String keptIn,
             BackupDocument lastBackup,
             String diverged) {}

@@ -288,6 +288,7 @@ class ClusterState {
                 erasing.pending(),
                 erasing.doneBefore(),
                 storage.keptFiles(),
+                storage.unerasedFiles(),
                 config.storage()
                         .directory()
                         .filter(any -> !storage.keptFiles().isEmpty())

@@ -66,7 +66,7 @@ public class EraseResource {
     /**
      * @param offset of the erasure itself
      * @param before only entries below this offset are erased
-     * @param keptFiles of the primary, which no erasure changes
+     * @param keptFiles of the primary
      * @param erased counted just before the erasure
      */
     @JsonbPropertyOrder({"offset", "timestamp", "before", "keptFiles", "erased"})

@@ -240,7 +240,7 @@ public final class RecordFormat {
     }
 
     /** Decodes a verified record. */
-    static Entry decode(ByteBuffer buffer, int position) {
+    public static Entry decode(ByteBuffer buffer, int position) {
         return decode(buffer, position, messageSize(buffer, position));
     }
 

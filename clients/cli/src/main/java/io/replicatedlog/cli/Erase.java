@@ -29,6 +29,7 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
@@ -92,7 +93,9 @@ final class Erase implements Callable<Integer> {
             description = "Erase even if the messages remain only in an archive. Cannot be combined with --until.")
     boolean mayBeTrimmed;
 
-    @Option(names = "--wait", description = "Wait until each running node has removed the messages from its files.")
+    @Option(
+            names = "--wait",
+            description = "Wait until every node, even a stopped one, has removed the messages from its files.")
     boolean isWaiting;
 
     @Option(names = "--dry-run", description = "Only count the messages that would be erased.")
@@ -171,15 +174,16 @@ final class Erase implements Callable<Integer> {
         }
         List<String> nodes = NodeStates.nodesOf(state.body());
         Map<String, NodeStorage> storages = storages(calls, nodes, last);
-        List<String> silent =
-                nodes.stream().filter(node -> !storages.containsKey(node)).toList();
+        Optional<String> left = left(storages, nodes, last);
         if (isJson) {
-            shell.print(json(answer, storages, silent, last));
-        } else {
-            report(storages, silent, last);
+            shell.print(json(answer, storages, silent(storages, nodes), last));
+        } else if (left.isEmpty()) {
+            shell.print("The messages are gone from the log files of " + String.join(", ", storages.keySet()));
+        } else if (!isWaiting) {
+            shell.print(left.get() + ". That can take minutes; --wait waits for it");
         }
-        if (isWaiting && !isGone(storages, last)) {
-            throw new CommandFailure(notGone(storages, last) + "; repeat the command to wait again");
+        if (isWaiting && left.isPresent()) {
+            throw new CommandFailure(left.get() + "; repeat the command to wait again");
         }
         return 0;
     }
@@ -361,7 +365,7 @@ final class Erase implements Callable<Integer> {
         return newest.get();
     }
 
-    /** The nodes that answer. With {@code --wait}, each has finished the erasures up to an offset, unless the time is up. */
+    /** The nodes that answer. With {@code --wait}, all do and have finished the erasures up to an offset, unless the time is up. */
     private Map<String, NodeStorage> storages(AdminCalls calls, List<String> nodes, long last)
             throws InterruptedException {
         long sinceNanos = System.nanoTime();
@@ -371,39 +375,37 @@ final class Erase implements Callable<Integer> {
             Map<String, NodeStorage> storages = states.storages();
             boolean isTimeUp = connection.timeoutSeconds != null
                     && System.nanoTime() - sinceNanos > connection.timeout().toNanos();
-            if (!isWaiting || isTimeUp || late(storages, last).isEmpty()) {
+            Optional<String> left = left(storages, nodes, last);
+            if (!isWaiting || isTimeUp || left.isEmpty()) {
                 return storages;
             }
-            calls.pause(notGone(storages, last));
+            calls.pause(left.get());
         }
     }
 
-    private static boolean isGone(Map<String, NodeStorage> storages, long last) {
-        return !storages.isEmpty() && late(storages, last).isEmpty();
+    private static List<String> silent(Map<String, NodeStorage> storages, List<String> nodes) {
+        return nodes.stream().filter(node -> !storages.containsKey(node)).toList();
     }
 
-    private static List<String> late(Map<String, NodeStorage> storages, long last) {
-        return storages.values().stream()
-                .filter(storage -> storage.erasedBefore() <= last)
-                .map(NodeStorage::url)
+    /** Says where the messages may still be; empty if they are gone from every node. */
+    private static Optional<String> left(Map<String, NodeStorage> storages, List<String> nodes, long last) {
+        List<String> late = storages.values().stream()
+                .filter(storage -> !storage.hasErased(last))
+                .map(NodeStorage::describe)
                 .toList();
-    }
-
-    private static String notGone(Map<String, NodeStorage> storages, long last) {
-        return "The messages are hidden, but "
-                + (storages.isEmpty()
-                        ? "no node reports on its files"
-                        : "still in the files of " + String.join(", ", late(storages, last)));
-    }
-
-    private void report(Map<String, NodeStorage> storages, List<String> silent, long last) {
-        if (isGone(storages, last)) {
-            shell.print("The messages are gone from the log files of " + String.join(", ", storages.keySet()));
-        } else if (!isWaiting) {
-            shell.print(notGone(storages, last) + ". That can take minutes; --wait waits for it");
+        List<String> silent = silent(storages, nodes);
+        List<String> places = new ArrayList<>();
+        if (!late.isEmpty()) {
+            places.add("still in the files of " + String.join(", ", late));
         }
-        storages.values().forEach(storage -> storage.keptFilesLine().ifPresent(shell::print));
-        silent.forEach(node -> shell.print(node + " did not answer, and may still have the messages"));
+        if (!silent.isEmpty()) {
+            places.add(String.join(", ", silent) + " did not answer, and may still have them");
+        } else if (storages.isEmpty()) {
+            places.add("no node reports on its files");
+        }
+        return places.isEmpty()
+                ? Optional.empty()
+                : Optional.of("The messages are hidden, but " + String.join(", and ", places));
     }
 
     private static String json(Answer answer, Map<String, NodeStorage> storages, List<String> silent, long last) {
@@ -417,7 +419,7 @@ final class Erase implements Callable<Integer> {
             }
             json.writeStartArray("nodes");
             for (NodeStorage storage : storages.values()) {
-                json.writeStartObject().write("url", storage.url()).write("done", storage.erasedBefore() > last);
+                json.writeStartObject().write("url", storage.url()).write("done", storage.hasErased(last));
                 json.writeStartArray("keptFiles");
                 storage.keptFiles().forEach(json::write);
                 json.writeEnd().writeEnd();

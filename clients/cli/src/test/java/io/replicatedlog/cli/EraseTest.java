@@ -50,7 +50,7 @@ class EraseTest {
 
     private void state(StubNode node, int pending, long erasedBefore, String kept) {
         node.on("/cluster", 200, """
-                {'role':'PRIMARY','url':'%s','mode':'READ_WRITE','end':10,'committed':10,'secondaries':[],
+                {'role':'PRIMARY','url':'%s','mode':'READ_WRITE','end':11,'committed':11,'secondaries':[],
                 'members':['%s','%s'],'learners':['%s'],'storage':{'pendingErasures':%s,'erasedBefore':%s,'keptIn':'/data','keptFiles':[%s]}}""".formatted(
                         node.url(), primary.url(), secondary.url(), starting.url(), pending, erasedBefore, kept));
     }
@@ -67,16 +67,13 @@ class EraseTest {
     }
 
     @Test
-    void shouldWaitForEachNodeAndNameWhatIsLeft() {
+    void shouldWaitForEachNode() {
         primary.on("/erase", 200, ERASED);
-        state(secondary, 0, 11, "'cut-2'");
+        state(secondary, 0, 11, "");
+        state(starting, 0, 11, "");
 
         assertThat(box.succeed("erase mail-* --until 2026-09-01T02:00:00+02:00 --reason 4711 --wait"))
-                .contains(
-                        "The erasure is at offset 10\nWaiting for the nodes' files",
-                        secondary.url()
-                                + " keeps files that no erasure changes; look at them, and then delete them: cut-2\n",
-                        starting.url() + " did not answer");
+                .contains("The erasure is at offset 10\nWaiting for the nodes' files", "are gone", starting.url());
         assertThat(sent())
                 .containsExactly("{\"streams\":\"mail-*\",\"until\":\"2026-09-01T00:00:00Z\",\"reason\":\"4711\"}");
     }
@@ -136,6 +133,31 @@ class EraseTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            503 | 11 | 'keptFiles':[]                                 | 1
+            200 | 9  | 'keptFiles':[]                                 | 1
+            200 | 11 | 'keptFiles':['cut-1']                          | 1
+            200 | 11 | 'keptFiles':['cut-1'],'unerasedFiles':['cut-1'] | 1
+            200 | 11 | 'keptFiles':['cut-1'],'unerasedFiles':[]       | 0
+            """)
+    void shouldSucceedOnlyIfNoNodeMayHaveTheMessage(int answer, long committed, String files, int status) {
+        try (StubNode first = new StubNode();
+                StubNode other = new StubNode()) {
+            String state = "{'role':'%s','url':'%s','committed':%d,'members':['" + first.url() + "','" + other.url()
+                    + "'],'storage':{'pendingErasures':0,'erasedBefore':11,%s}}";
+            first.on("/cluster", 200, state.formatted("PRIMARY", first.url(), 11, "'keptFiles':[]"))
+                    .on("/erase", 200, ERASED);
+            other.on("/cluster", answer, state.formatted("SECONDARY", other.url(), committed, files));
+            box.url = first.url();
+
+            Result result = run("erase a --wait --timeout 1");
+
+            assertThat(result.status()).isEqualTo(status);
+            assertThat(status == 0 ? result.out() : result.err()).contains(other.url());
+        }
+    }
+
     @Test
     void shouldNameTheNodeThatIsNotDone() {
         primary.on("/erase", 200, ERASED);
@@ -159,10 +181,11 @@ class EraseTest {
                 .on("/streams/log:erasures", 200, """
                         {'entries':[{'offset':10,'epoch':1,'timestamp':5,'stream':'log:erasures','erasure':true,
                         'message':'{\\'streams\\':\\'a\\',\\'before\\':10}'}],'next':11,'start':0,'committed':11}""");
-        state(secondary, 0, 11, "'cut-2'");
+        state(secondary, 0, 11, "");
+        state(starting, 0, 11, "");
 
         assertThat(box.succeed("erase a --wait"))
-                .contains("Nothing is left of", "The last erasure of a is at offset 10", "cut-2");
+                .contains("Nothing is left of", "The last erasure of a is at offset 10", "are gone");
         assertThat(List.of(run("erase b --wait"), run("erase a")))
                 .containsOnly(new Result(1, "", "replicated-log: No message\n"));
     }

@@ -79,6 +79,11 @@ final class RecordWindow {
         return RecordFormat.epoch(window, (int) (position - windowAt));
     }
 
+    /** The verified record at this position, which must be loaded. */
+    Entry entry(long position) {
+        return RecordFormat.decode(window, (int) (position - windowAt));
+    }
+
     /** The kind of the verified record at this position, which must be loaded. */
     Entry.Kind kind(long position) {
         return RecordFormat.kind(window, (int) (position - windowAt));

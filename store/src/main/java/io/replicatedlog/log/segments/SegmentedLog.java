@@ -97,6 +97,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
     private final ErasedMarker erased;
 
     private final SegmentWatch watch;
+    private final KeptFiles kept;
 
     /** True if a process has opened these files before, and so has forced the marker. */
     private final boolean wasUsed;
@@ -168,6 +169,11 @@ public final class SegmentedLog implements Log, AutoCloseable {
             throw new NoSpaceException(e.getMessage() + "; free disk space and start again", e);
         }
         this.holds = new Holds(this, this::freeBytes);
+        this.kept = new KeptFiles(disk, this, 2 * limits.reserveBytes(), step -> {
+            synchronized (appending) {
+                step.run();
+            }
+        });
     }
 
     // State
@@ -779,14 +785,24 @@ public final class SegmentedLog implements Log, AutoCloseable {
                     next = view.start() > next ? view.start() : view.segments().firstAfter(next);
                 }
             } while (next < plan.until());
+            kept.erase(Math.max(plan.until(), erased.until()), plan.pace());
             return new ErasePlan.Result(copied[0], markErased(plan));
         } catch (DamagedRecordException e) {
             reportIfDamaged(e.offset());
-        } catch (IOException | IndexOutOfBoundsException | StorageException e) {
+        } catch (IOException | IndexOutOfBoundsException | StorageException | TrimmedException e) {
             // The segment was trimmed or truncated meanwhile, or other reads and writes report the failure.
             LOG.log(FINE, "A segment is not rewritten yet", e);
         }
         return new ErasePlan.Result(copied[0], false);
+    }
+
+    /** Returns whether a file that is no segment is known to have no message that the segments have lost to an erasure or a trim. */
+    public boolean isErased(String keptFile) {
+        try {
+            return kept.isErased(keptFile, erased.until());
+        } catch (StorageException e) {
+            return false;
+        }
     }
 
     /** A rewrite reads without a lock, so a truncation can look like damage. A normal read knows the difference. */

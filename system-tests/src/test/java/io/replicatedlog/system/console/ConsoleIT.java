@@ -612,7 +612,7 @@ class ConsoleIT {
     void shouldNameTheFilesThatNoErasureChanges() throws IOException {
         Path kept = Files.writeString(cluster.primary().data().resolve("cut-<b>.log"), "");
         try {
-            page.awaitText("#nodes", "files that no erasure changes: cut-<b>.log");
+            page.awaitText("#nodes", "kept files: cut-<b>.log");
         } finally {
             Files.delete(kept);
         }

@@ -119,7 +119,7 @@ class EraseIT {
     }
 
     @Test
-    void shouldNameTheFilesThatNoErasureChanges() throws IOException {
+    void shouldNameTheKeptFiles() throws IOException {
         Path kept = Files.writeString(cluster.primary().data().resolve("cut-1-2-of-epoch-1.log"), "");
         try {
             await().until(() ->

@@ -10,8 +10,17 @@ import java.util.Optional;
  * What the files of one node may still have of erased messages. Only that node knows it.
  *
  * @param erasedBefore the erasures below this offset have left nothing in the node's log
+ * @param unerasedFiles the kept files that may still have erased messages; all of them for a node of 0.10.0
+ * @param committed the offset below which the node's log is certainly that of the cluster
  */
-public record NodeStorage(String url, int pendingErasures, long erasedBefore, List<String> keptFiles, String keptIn) {
+public record NodeStorage(
+        String url,
+        int pendingErasures,
+        long erasedBefore,
+        List<String> keptFiles,
+        String keptIn,
+        List<String> unerasedFiles,
+        long committed) {
 
     /** Empty unless the answer is the state of a node. */
     static Optional<NodeStorage> of(Answer state) {
@@ -24,7 +33,23 @@ public record NodeStorage(String url, int pendingErasures, long erasedBefore, Li
                 storage.getInt("pendingErasures"),
                 erasedBefore.longValue(),
                 NodeStates.texts(storage, "keptFiles"),
-                storage.getString("keptIn", "its data directory")));
+                storage.getString("keptIn", "its data directory"),
+                NodeStates.texts(storage, storage.containsKey("unerasedFiles") ? "unerasedFiles" : "keptFiles"),
+                !storage.containsKey("diverged") && state.body().get("committed") instanceof JsonNumber committed
+                        ? committed.longValue()
+                        : 0));
+    }
+
+    /** Returns whether the erasures up to an offset have left nothing. A former primary may have other entries at those offsets. */
+    public boolean hasErased(long last) {
+        return Math.min(erasedBefore, committed) > last && unerasedFiles.isEmpty();
+    }
+
+    /** The node, and any kept files that are in the way. */
+    public String describe() {
+        return unerasedFiles.isEmpty()
+                ? url
+                : url + " (if they stay, delete these in " + keptIn + ": " + String.join(", ", unerasedFiles) + ")";
     }
 
     /** Explains the files to an operator who may never have erased anything. Empty if the node has none. */
@@ -34,13 +59,5 @@ public record NodeStorage(String url, int pendingErasures, long erasedBefore, Li
                 : Optional.of(url
                         + " has saved entries that a failover or a repair removed from its log. Unless you need them,"
                         + " delete these files in " + keptIn + ": " + String.join(", ", keptFiles));
-    }
-
-    /** Empty if the node has no such files. */
-    public Optional<String> keptFilesLine() {
-        return keptFiles.isEmpty()
-                ? Optional.empty()
-                : Optional.of(url + " keeps files that no erasure changes; look at them, and then delete them: "
-                        + String.join(", ", keptFiles));
     }
 }
