@@ -18,6 +18,7 @@ import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.LeafPages;
 import io.replicatedlog.cli.calls.LeafPages.Source;
 import io.replicatedlog.cli.calls.LoggedErasures;
+import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.FeedPage;
@@ -78,9 +79,10 @@ final class VerifyLog implements Callable<Integer> {
 
     @Option(
             names = "--keep",
+            converter = AgeOption.ToKeep.class,
             paramLabel = "AGE",
             description =
-                    "Fail if entries were trimmed that are younger than this, like 90d or 7y. For chosen streams, also if they were erased younger.")
+                    "Allow trims and erasures of entries that had this age, like 90d or 7y. Default: each one is a finding.")
     Age keep;
 
     @Option(
@@ -94,7 +96,7 @@ final class VerifyLog implements Callable<Integer> {
             names = "--accept-erasure",
             paramLabel = "OFFSET",
             split = ",",
-            description = "Accept this erasure even though it erased entries younger than --keep.")
+            description = "Accept this erasure even though --keep does not allow it.")
     List<Long> acceptedErasures = new ArrayList<>();
 
     @Spec
@@ -139,9 +141,6 @@ final class VerifyLog implements Callable<Integer> {
         }
         if (differenceStatus != FINDING && (differenceStatus <= UNKNOWN || differenceStatus > MAX_STATUS)) {
             throw connection.misuse("--difference-status must be from 4 to " + MAX_STATUS);
-        }
-        if (keep != null) {
-            keep.warning("--keep").ifPresent(shell::note);
         }
         if (sealedWithin != null) {
             Duration limit = sealedWithin.duration();
@@ -204,10 +203,14 @@ final class VerifyLog implements Callable<Integer> {
             case MATCHES -> 0;
             case UNKNOWN -> fail(UNKNOWN, "Cannot tell whether the log is what was sealed");
             case OVERDUE -> fail(status(), "Entries were not sealed within " + sealedWithin);
-            case TRIMMED_EARLY -> fail(status(), "Entries were trimmed that are younger than " + keep);
-            case ERASED_EARLY -> fail(status(), "Entries were erased that were younger than " + keep);
+            case TRIMMED_EARLY -> fail(status(), "Entries were trimmed" + notAllowed("are"));
+            case ERASED_EARLY -> fail(status(), "Entries were erased" + notAllowed("were"));
             case DIFFERS -> fail(status(), "The log is not what was sealed");
         };
+    }
+
+    private String notAllowed(String verb) {
+        return keep == null ? ". To allow that from an age on, pass --keep" : " that " + verb + " younger than " + keep;
     }
 
     private int status() {

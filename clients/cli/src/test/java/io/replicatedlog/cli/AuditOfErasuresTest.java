@@ -51,7 +51,7 @@ class AuditOfErasuresTest {
     }
 
     private String verify(int status) {
-        Result result = run("audit verify @evidence --timeout 2");
+        Result result = run("audit verify @evidence --keep 0s --timeout 2");
         assertThat(result.status()).as(result.toString()).isEqualTo(status);
         return result.out();
     }

@@ -130,7 +130,9 @@ class AuditOfStreamsTest {
         assertThat(verify(1, "--keep 1s" + streams))
                 .contains("2 entries were erased too early, by erasure 900", "younger than 1s");
         verify(0, "--keep 1s --accept-erasure 900" + streams);
-        verify(0, isOfWholeLog ? "--keep 1s" : "");
+        verify(1, "--keep 1s");
+        assertThat(verify(1, "")).contains("erased too early, by erasure 900");
+        verify(0, "--keep 0s");
     }
 
     @Test
@@ -167,7 +169,7 @@ class AuditOfStreamsTest {
         assertThat(run(1, SEAL)).contains("--accept-gap");
         box.succeed(SEAL + " --accept-gap");
 
-        assertThat(verify(0, "--sealed-within 1h"))
+        assertThat(verify(0, "--keep 0s --sealed-within 1h"))
                 .containsOnlyOnce("accepted gap: entries 1100 to 1199")
                 .contains("1 entry matches");
     }

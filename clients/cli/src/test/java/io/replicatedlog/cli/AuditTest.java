@@ -210,7 +210,8 @@ class AuditTest {
         assertFailure(run(VERIFY + " --sealed-within 3h"), 1, "not sealed within 3h");
 
         log.start = 30;
-        Result trimmed = run(VERIFY + " --sealed-within 3h");
+        assertFailure(run(VERIFY), 1, "Entries were trimmed");
+        Result trimmed = run(VERIFY + " --keep 0s --sealed-within 3h");
         assertFailure(trimmed, 1, "not sealed within 3h");
         assertThat(trimmed.out()).contains("NODE: entries 20 to 29 were trimmed before any seal");
     }
@@ -484,7 +485,7 @@ class AuditTest {
     }
 
     private void assertUnknown(String cause) {
-        Result result = run(VERIFY);
+        Result result = run(VERIFY + " --keep 0s");
         assertFailure(result, 3, UNKNOWN);
         assertThat(result.out()).contains("NODE: cannot tell: ", cause);
     }
@@ -507,7 +508,8 @@ class AuditTest {
         assertFailure(early, 1, "Entries were trimmed that are younger than 26h");
         assertThat(early.out()).contains("NODE: entry 6 was trimmed too early");
 
-        assertThat(run(VERIFY + " --keep 6m").err()).contains("--keep 6m means 6 minutes");
+        assertFailure(run(VERIFY), 1, "Entries were trimmed. To allow that from an age on, pass --keep");
+        assertThat(run(VERIFY + " --keep 6m").err()).contains("m means minutes");
     }
 
     @Test
@@ -527,7 +529,7 @@ class AuditTest {
         assertThat(succeed("prove @evidence 31")).contains("\nindex 19\n");
         assertFailure(run("prove @evidence 25"), 1, "Entry 25 is not sealed");
         Files.writeString(folder.resolve("evidence/runs"), "leaf 0 offset 12\n");
-        assertThat(succeed(VERIFY)).endsWith("""
+        assertThat(succeed(VERIFY + " --keep 0s")).endsWith("""
                 evidence: accepted gap: entries 0 to 1 were never sealed
                 evidence: accepted gap: entries 20 to 29 were never sealed
                 NODE: entries 0 to 29 were trimmed; not checked
@@ -600,7 +602,7 @@ class AuditTest {
             }
         };
 
-        assertThat(run(VERIFY + " --backup @backup", out, new ByteArrayOutputStream()))
+        assertThat(run(VERIFY + " --keep 0s --backup @backup", out, new ByteArrayOutputStream()))
                 .isEqualTo(3);
         assertThat(shortened(out)).contains("backup: cannot tell: the backup changed while it was read");
     }

@@ -113,7 +113,7 @@ class ErasureModelTest {
             this.folder = folder;
             settings.putAll(Map.of(
                     "replicatedlog.protect", "audit-*",
-                    "replicatedlog.expire", "a*=10m,audit-debug=720s,mail-*=10m,mail-legal-*=10y",
+                    "replicatedlog.expire", "a*=600s,audit-debug=720s,mail-*=600s,mail-legal-*=10y",
                     "replicatedlog.erase-period-ms", "100",
                     "replicatedlog.segment-bytes", "4096",
                     "replicatedlog.idempotency-ms", "" + Integer.MAX_VALUE));
@@ -476,8 +476,8 @@ class ErasureModelTest {
             steps.add("seal");
             for (String name : EVIDENCE) {
                 succeed("audit seal @" + name + " --key @" + name + ".key");
-                InProcessCommand verify =
-                        command("audit verify @" + name + (random.nextBoolean() ? "" : " --backup @" + archive.name));
+                InProcessCommand verify = command(
+                        "audit verify --keep 0s @" + name + (random.nextBoolean() ? "" : " --backup @" + archive.name));
                 assertThat(verify.status())
                         .as(verify.output())
                         .isEqualTo(verify.output().contains("no sealed entry is left") ? 3 : 0);

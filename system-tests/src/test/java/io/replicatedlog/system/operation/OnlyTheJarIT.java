@@ -158,7 +158,7 @@ class OnlyTheJarIT {
         cook(new Recipe(
                 "echo shipped | replicated-log append order-17; replicated-log read order-17", "paid\nshipped"));
         cook(new Recipe(
-                "replicated-log audit verify evidence",
+                "replicated-log audit verify evidence --keep 0s",
                 "…\n…: entry 0 was trimmed; not checked\n…\n…: 1 entry matches"));
         cook(new Recipe(
                 "curl -s $REPLICATEDLOG_URL/metrics | grep -E '^(memory_maxHeap|threadpool_size)' | sort",

@@ -52,7 +52,7 @@ class AuditIT {
             + Path.of("target/replicated-log.jar").toAbsolutePath() + "'";
     private static final String INIT = PROGRAM + " audit init evidence --key key";
     private static final String SEAL = PROGRAM + " audit seal evidence --key key";
-    private static final String VERIFY = PROGRAM + " audit verify evidence";
+    private static final String VERIFY = PROGRAM + " audit verify evidence --keep 0s";
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** A secondary of the shared cluster, whose log has 30,000 entries. */
@@ -151,7 +151,8 @@ class AuditIT {
             run(0, PROGRAM + " trim 5 && " + PROGRAM + " backup trimmed.backup");
         }
         assertThat(run(0, verifyBackup("trimmed.backup"))).contains("entries 0 to 4 were trimmed", "27 entries match");
-        assertThat(run(1, verifyBackup("trimmed.backup") + " --keep 1d")).contains("entry 0 was trimmed too early");
+        assertThat(run(1, verifyBackup("trimmed.backup").replace("0s", "1d")))
+                .contains("entry 0 was trimmed too early");
     }
 
     private static String verifyBackup(String file) {

@@ -67,7 +67,8 @@ class ReleasedJobsIT {
         assertThat(run("audit check chosen-receipt.tlog-proof message.txt --verifier chosen-verifier.txt")
                         .output())
                 .contains("in stream order-1");
-        assertThat(run(VERIFY).output()).contains((sealed - 2) + " entries and 2 erasures match, 2 of them erased");
+        assertThat(run(VERIFY + " --keep 0s").output())
+                .contains((sealed - 2) + " entries and 2 erasures match, 2 of them erased");
         assertThat(run(VERIFY + " --keep 99y").output(1)).contains("erased too early");
 
         append("stock", "not chosen");
@@ -76,7 +77,8 @@ class ReleasedJobsIT {
         assertThat(run("audit seal chosen --key chosen-test-only.key").output())
                 .as("order-3 of the recording, and customer-2")
                 .contains("sealed 2 new entries; " + (sealed + 2) + " in all");
-        assertThat(run(VERIFY).output()).contains(sealed + " entries and 2 erasures match, 2 of them erased");
+        assertThat(run(VERIFY + " --keep 0s").output())
+                .contains(sealed + " entries and 2 erasures match, 2 of them erased");
     }
 
     @Test

@@ -27,7 +27,7 @@ public final class Comparison {
         OVERDUE,
         /** Entries were trimmed that had to be kept. */
         TRIMMED_EARLY,
-        /** Entries of chosen streams were erased that had to be kept. */
+        /** Entries were erased that had to be kept. */
         ERASED_EARLY,
         DIFFERS;
 
@@ -140,9 +140,7 @@ public final class Comparison {
         long until = Math.min(start, end);
         if (until > next) {
             report.accept(Words.entries(next, until) + " trimmed; not checked");
-            if (demands.keep().isPresent()) {
-                requireOld(next, until);
-            }
+            requireOld(next, until);
             next = until;
             while (run < runs.size() && runs.get(run).end() <= until) {
                 run++;
@@ -325,6 +323,9 @@ public final class Comparison {
         }
         if (from > end) {
             report.accept(Words.entries(end, from) + " trimmed before any seal");
+            if (demands.keep().isEmpty()) {
+                verdict = verdict.and(Verdict.TRIMMED_EARLY);
+            }
         }
         report.accept(count.withVerb("is", "are") + " unsealed"
                 + oldest.map(time -> ", since " + time).orElse(""));

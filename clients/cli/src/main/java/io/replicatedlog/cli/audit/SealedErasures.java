@@ -70,7 +70,7 @@ public final class SealedErasures {
      * @return false if there is none
      */
     public boolean reportEarly(Consumer<String> report) {
-        if (!demands.forbidsEarlyErasures() || index.isEmpty()) {
+        if (index.isEmpty()) {
             return false;
         }
         Map<ErasureIndex.Found, Long> early = new TreeMap<>(Comparator.comparingLong(ErasureIndex.Found::offset));
