@@ -25,11 +25,14 @@ const ACTIONS = {
     effect: 'The node no longer counts for quorums and write concerns, and receives no more entries. It keeps its files.',
     call: [`api/v1/cluster/nodes?url=${encodeURIComponent(url)}`, 'DELETE'],
   }),
-  trim: async (before) => ({
-    what: `Trim before ${number.format(before)}`,
-    effect: `Every node deletes the entries below that offset. Only a backup can restore them.${await losses(Number(before))}`,
-    call: ['api/v1/trim', 'POST', { before: Number(before) }],
-  }),
+  trim: async (before) => {
+    const { text, force } = await losses(Number(before));
+    return {
+      what: `${force ? 'Force a trim' : 'Trim'} before ${number.format(before)}`,
+      effect: `Every node deletes the entries below that offset. Only a backup can restore them.${text}`,
+      call: ['api/v1/trim', 'POST', { before: Number(before), ...(force && { force }) }],
+    };
+  },
 };
 
 function send(path, method, body) {
@@ -38,18 +41,18 @@ function send(path, method, body) {
 }
 
 /**
- * The result of a trim's dry run, as sentences.
+ * The result of a trim's dry run as sentences, and whether the trim must be forced.
  * @param {number} before
  */
 async function losses(before) {
   try {
     const { entries, protect, consumers, complete } = await send('api/v1/trim', 'POST', { before, dryRun: true });
-    return ` Entries: ${number.format(entries)}.`
-      + (protect.length > 0 ? ` Some are of protected streams: ${protect.join(', ')}.` : '')
+    const lost = (protect.length > 0 ? ` Some are of protected streams: ${protect.join(', ')}.` : '')
       + (consumers.length > 0 ? ` These consumers lose unread or failed entries: ${consumers.join(', ')}.` : '')
       + (complete ? '' : ' The primary could not check all protected streams and consumers.');
+    return { text: ` Entries: ${number.format(entries)}.${lost}`, force: lost !== '' };
   } catch (failure) {
-    return ` A dry run has failed: ${failure instanceof Error ? failure.message : failure}`;
+    return { text: ` A dry run has failed: ${failure instanceof Error ? failure.message : failure}`, force: false };
   }
 }
 

@@ -155,6 +155,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             case NOT_COMMITTED -> ProblemType.BEYOND_COMMITTED;
             case MEMBERS_UNCHANGED -> ProblemType.MEMBERS_UNCHANGED;
             case CANNOT_LEAD -> ProblemType.CANNOT_LEAD;
+            case CANNOT_TRIM -> ProblemType.CANNOT_TRIM;
             case CANNOT_ERASE -> ProblemType.CANNOT_ERASE;
             case NOTHING_TO_ERASE -> ProblemType.NOTHING_TO_ERASE;
             case NO_SUCH_CONSUMER -> ProblemType.NO_SUCH_CONSUMER;

@@ -32,7 +32,6 @@ public class NodeConfigProducer {
         NodeConfig read = reader.read();
         changedSettings = reader.changedSettings();
         MisspelledSettings.check(config.getPropertyNames(), reader.names()).forEach(LOG::warning);
-        read.storage().erase().rules().warnings().forEach(LOG::warning);
         return read;
     }
 

@@ -28,7 +28,7 @@ public enum ProblemType {
     FURTHER(409, "The node's own log goes further"),
     CANNOT_LEAD(409, "The node cannot lead now"),
     BEYOND_COMMITTED(409, "The log is not committed that far"),
-    CANNOT_TRIM(409, "The entries are too young to be trimmed"),
+    CANNOT_TRIM(409, "The entries must not be trimmed"),
     CANNOT_ERASE(409, "The erasure is not possible"),
     NOTHING_TO_ERASE(409, "The selection has no message"),
     CANNOT_CHANGE_CONSUMER(409, "The consumer cannot be changed in this way"),

@@ -18,9 +18,6 @@ public record Age(String text, long ms) {
 
     public static final Age FOREVER = new Age("forever", Long.MAX_VALUE);
 
-    /** For a message. */
-    public static final String UNITS = "s, m, h, d, w, mo or y";
-
     private static final String FORM = "a number and a unit, like 10s, 12h, 90d, 2w, 6mo or 7y";
     private static final Pattern VALID = Pattern.compile("[0-9]{1,9}[smhd]|[0-9]{1,4}(w|mo)|[0-9]{1,3}y");
 
@@ -87,7 +84,7 @@ public record Age(String text, long ms) {
         return ms == FOREVER.ms;
     }
 
-    /** Advice for an age in {@code m}, by which a person might mean months; empty for other units. */
+    /** Why this age must not decide a deletion: by {@code m}, a person might mean months. Empty for other units. */
     public Optional<String> ambiguity() {
         return "m".equals(unit(text))
                 ? Optional.of("m means minutes; write " + number(text) + "mo for months, or "
@@ -105,11 +102,6 @@ public record Age(String text, long ms) {
             throw new IllegalArgumentException(advice);
         });
         return this;
-    }
-
-    /** A line about the {@link #ambiguity}, for an option that accepts minutes. */
-    public Optional<String> warning(String option) {
-        return ambiguity().map(advice -> option + " " + text + " means " + inWords() + ", because " + advice);
     }
 
     /** Like {@code 7 minutes}, or {@code forever}. */

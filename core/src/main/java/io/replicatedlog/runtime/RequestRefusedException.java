@@ -31,6 +31,8 @@ public final class RequestRefusedException extends ReplicatedLogException {
         MEMBERS_UNCHANGED,
         /** The named node cannot become the primary now. */
         CANNOT_LEAD,
+        /** The trim would delete protected or unread entries, and is not forced. */
+        CANNOT_TRIM,
         /** The members or the entry do not allow an erasure. */
         CANNOT_ERASE,
         /** The selection of an erasure has no message. */

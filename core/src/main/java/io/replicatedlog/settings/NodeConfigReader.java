@@ -330,14 +330,20 @@ public final class NodeConfigReader {
             throw new ConfigurationException(property, value, "file or memory");
         }
         Optional<Age> keep = Keep.read(this::value);
+        StreamRules rules = StreamRules.read(this::value);
+        OptionalLong retentionBytes = retentionBytes(keep);
+        OptionalLong retentionMs = retentionMs(keep);
+        if (keep.isEmpty() && (retentionBytes.isPresent() || retentionMs.isPresent())) {
+            rules.rejectRetention();
+        }
         return new StorageConfig(
                 value.equals("file") ? Optional.of(dataDirectory()) : Optional.empty(),
                 number("replicatedlog.max-log-bytes", heapBytes / 2, 1, heapBytes / 4 * 3),
                 number("replicatedlog.segment-bytes", 128 * MIB, 4096, 1024 * MIB),
                 number("replicatedlog.disk-reserve-bytes", 4L * MIB, 0, Long.MAX_VALUE / 4),
                 number("replicatedlog.disk-timeout-ms", 5_000, 100, 600_000),
-                retentionBytes(keep),
-                retentionMs(keep),
+                retentionBytes,
+                retentionMs,
                 keep,
                 new StorageConfig.Scrub(
                         number("replicatedlog.scrub-period-ms", DAY_MS, 0, 365 * DAY_MS),
@@ -345,7 +351,7 @@ public final class NodeConfigReader {
                 new StorageConfig.Erase(
                         number("replicatedlog.erase-period-ms", 300_000L, 100, DAY_MS),
                         number("replicatedlog.erase-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB),
-                        StreamRules.read(this::value)));
+                        rules));
     }
 
     private OptionalLong retentionBytes(Optional<Age> keep) {

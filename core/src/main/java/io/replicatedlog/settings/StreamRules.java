@@ -71,36 +71,21 @@ public final class StreamRules {
 
     /** @throws ConfigurationException if a rule is invalid */
     public static StreamRules read(Function<String, Optional<String>> settings) {
-        boolean hasKeep = Keep.read(settings).isPresent();
-        StreamRules rules = new StreamRules(
+        return new StreamRules(
                 items(settings.apply(PROTECT)).map(StreamRules::protection).toList(),
                 items(settings.apply(EXPIRE)).map(StreamRules::expiry).toList(),
-                hasKeep);
-        if (hasKeep) {
-            rules.expire().forEach(rules::refuseMinutes);
-        }
-        return rules;
+                Keep.read(settings).isPresent());
     }
 
-    /** A person who means months would erase a protected stream at once. */
-    private void refuseMinutes(Expire rule) {
-        Optional<String> ambiguity = rule.age().ambiguity();
-        if (ambiguity.isPresent() && protect.stream().anyMatch(pattern -> pattern.includes(rule.streams()))) {
+    /** Call it for a node with retention but no minimum age. Retention cannot spare a stream, so it would void the protection. */
+    void rejectRetention() {
+        if (!protect.isEmpty()) {
             throw new ConfigurationException(
-                    EXPIRE, rule.toString(), "another unit for a protected stream, because " + ambiguity.get());
+                    PROTECT,
+                    String.join(",", protect()),
+                    "no value, because retention also deletes protected entries. Turn retention off, or set "
+                            + Keep.PROPERTY + " to the age from which they may go");
         }
-    }
-
-    /** A warning for each rule of expiry by which a person might mean months. */
-    public List<String> warnings() {
-        return expire().stream()
-                .flatMap(rule -> rule
-                        .age()
-                        .ambiguity()
-                        .map(why -> EXPIRE + " erases the entries of " + rule.streams() + " after "
-                                + rule.age().inWords() + ", because " + why)
-                        .stream())
-                .toList();
     }
 
     private static Stream<String> items(Optional<String> list) {
@@ -132,8 +117,11 @@ public final class StreamRules {
             throw new ConfigurationException(
                     EXPIRE,
                     text,
-                    "STREAM=AGE or PREFIX*=AGE, comma-separated, with an age in " + Age.UNITS + ", such as mail-*=90d");
+                    "STREAM=AGE or PREFIX*=AGE, comma-separated, with an age in s, h, d, w, mo or y, such as mail-*=90d");
         }
+        age.get().ambiguity().ifPresent(why -> {
+            throw new ConfigurationException(EXPIRE, text, "an age in another unit, because " + why);
+        });
         return new Expire(StreamPattern.of(parts[0]), age.get());
     }
 

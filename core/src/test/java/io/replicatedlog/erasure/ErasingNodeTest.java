@@ -265,7 +265,7 @@ class ErasingNodeTest extends LoneNode {
 
     @Test
     void shouldExpireEntriesByTheirMeasuredAgeAndAppendNoNeedlessErasure() {
-        settings.put("replicatedlog.expire", "mail-*=1h, session=10m");
+        settings.put("replicatedlog.expire", "mail-*=1h, session=600s");
         start();
         List.of("mail-1", "session", "audit").forEach(stream -> append(stream, "first " + stream));
         time.setWallClock(time.wallClockMs() + TimeUnit.DAYS.toMillis(400));
@@ -457,7 +457,7 @@ class ErasingNodeTest extends LoneNode {
 
     @Test
     void shouldAppendOnlyTheNarrowerErasuresThatHaveMessagesAlsoAfterATrim() {
-        settings.put("replicatedlog.expire", "mail-*=10m,mail-legal-*=10y");
+        settings.put("replicatedlog.expire", "mail-*=600s,mail-legal-*=10y");
         start();
         List.of("mail-1", "mail-le", "mail-legal-1", "mail-list").forEach(stream -> append(stream, "in " + stream));
         time.advance(70_000);

@@ -3,8 +3,10 @@ package io.replicatedlog.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,6 +54,20 @@ class RetentionSettingTest {
                         new NodeConfigReader(any -> Optional.ofNullable(values.get(any)), 1 << 30, type -> false)::read)
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll(name, "was removed", step);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"replicatedlog.retention, 30d", "replicatedlog.retention-bytes, 5000000"})
+    void shouldDeleteProtectedEntriesOnlyFromAStatedAge(String name, String value) {
+        Map<String, String> values = new HashMap<>(Map.of(name, value, "replicatedlog.protect", "audit-*"));
+        Supplier<StorageConfig> read =
+                () -> new NodeConfigReader(any -> Optional.ofNullable(values.get(any)), 1 << 30, type -> false)
+                        .read()
+                        .storage();
+
+        assertThatThrownBy(read::get).hasMessageContainingAll("audit-*", "retention also deletes", Keep.PROPERTY);
+        values.put(Keep.PROPERTY, "30d");
+        assertThat(read.get().keep()).isPresent();
     }
 
     private static StorageConfig read(String age, String keep) {

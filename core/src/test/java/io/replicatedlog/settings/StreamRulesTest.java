@@ -108,11 +108,8 @@ class StreamRulesTest {
     }
 
     @Test
-    void shouldRefuseMinutesOnlyForAProtectedStreamBesideKeep() {
-        assertThatThrownBy(() -> kept("audit-login=6m")).hasMessageContaining("m means minutes");
-        assertThatThrownBy(() -> kept("audit-*=1m")).hasMessageContaining("audit-*=1m");
-        assertThat(kept("audit-*=60s,a*=1m,session-*=30m").expire()).hasSize(3);
-        assertThat(rules("audit-*", "audit-*=1m").expire()).hasSize(1);
+    void shouldRejectMinutesInEveryRule() {
+        assertThatThrownBy(() -> rules("", "a=1d,mail-*=6m")).hasMessageContainingAll("mail-*=6m", "6mo", "360s");
     }
 
     @ParameterizedTest
@@ -127,14 +124,6 @@ class StreamRulesTest {
         assertThat(rules("audit-*", "").protectionIn("log:trims")).isEmpty();
     }
 
-    @Test
-    void shouldWarnOfEachRuleInMinutes() {
-        assertThat(kept("audit-*=7y,cart-*=6m,session-*=1800s").warnings())
-                .singleElement()
-                .asString()
-                .contains("cart-* after 6 minutes");
-    }
-
     private static StreamRules kept(String expire) {
         Map<String, String> settings = Map.of(
                 "replicatedlog.keep", "forever", "replicatedlog.protect", "audit-*", "replicatedlog.expire", expire);
@@ -144,7 +133,7 @@ class StreamRulesTest {
     @Test
     void shouldNotDependOnHowTheRulesAreWritten() {
         assertThat(rules("b, a*,b", "x=1d , y*=2h").expiryText())
-                .isEqualTo(rules("", "y* = 120m,x=24h,").expiryText());
+                .isEqualTo(rules("", "y* = 7200s,x=24h,").expiryText());
         assertThat(rules("b, a*,b", "").protect()).containsExactly("a*", "b");
     }
 

@@ -3,6 +3,7 @@ package io.replicatedlog.api.admin;
 import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.ConsumersBehind;
 import io.replicatedlog.log.ReplicatedLogException;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.StreamSummary;
 import io.replicatedlog.syntax.StreamPattern;
@@ -24,7 +25,7 @@ record TrimEffects(List<String> protect, List<String> consumers, boolean isCompl
     private static final long SEARCH_MS = 1_000;
     private static final int STREAMS_AT_ONCE = 1_000;
 
-    /** May wait for the disk. Never fails, because a trim must be possible with a damaged index. */
+    /** May wait for the disk. Never fails, because a forced trim must be possible with a damaged index. */
     static TrimEffects of(long before, List<String> rules, ConsumerLog log, Clock clock) {
         NamedStreams streams = log.streams();
         List<String> protect = new ArrayList<>();
@@ -50,6 +51,26 @@ record TrimEffects(List<String> protect, List<String> consumers, boolean isCompl
             return new TrimEffects(protect, behind.names(), isComplete && behind.isComplete());
         } catch (ReplicatedLogException e) {
             return new TrimEffects(protect, List.of(), false);
+        }
+    }
+
+    /** @throws RequestRefusedException if there is a loss, or may be one */
+    void requireNone() {
+        List<String> losses = new ArrayList<>();
+        if (!protect.isEmpty()) {
+            losses.add("some are of protected streams (" + String.join(", ", protect) + ")");
+        }
+        if (!consumers.isEmpty()) {
+            losses.add("consumers would lose unread or failed entries (" + String.join(", ", consumers) + ")");
+        }
+        if (!isComplete) {
+            losses.add("the primary could not check all protected streams and consumers");
+        }
+        if (!losses.isEmpty()) {
+            throw new RequestRefusedException(
+                    RequestRefusedException.Reason.CANNOT_TRIM,
+                    "No entry was deleted, because " + String.join(", and ", losses)
+                            + ". To delete them anyway, use trim --force, or send \"force\":true");
         }
     }
 

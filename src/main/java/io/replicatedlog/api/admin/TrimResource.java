@@ -92,6 +92,10 @@ public class TrimResource {
     private static final class Wanted {
         long before = -1;
         boolean isDryRun;
+        boolean isForced;
+
+        /** The caller has found the entries in an archive, so the protected ones are not lost. */
+        boolean isArchived;
     }
 
     @POST
@@ -118,10 +122,14 @@ public class TrimResource {
     private CompletionStage<Response> carryOut(Wanted wanted, Permit permit) {
         Optional<Epoch> epoch = node.primaryLog().currentEpoch();
         TrimRequests.Checked trim = node.trims().check(wanted.before);
+        List<String> protect =
+                wanted.isArchived ? List.of() : config.storage().erase().rules().protect();
         TrimEffects effects = trim.entries() == 0
                 ? TrimEffects.NONE
-                : TrimEffects.of(
-                        wanted.before, config.storage().erase().rules().protect(), consumers.log(), Clock.SYSTEM);
+                : TrimEffects.of(wanted.before, protect, consumers.log(), Clock.SYSTEM);
+        if (!wanted.isDryRun && !wanted.isForced) {
+            effects.requireNone();
+        }
         CompletionStage<TrimRequests.Done> done = wanted.isDryRun
                 ? CompletableFuture.completedStage(new TrimRequests.Done(trim.from(), OptionalLong.empty()))
                 : node.trims()
@@ -157,7 +165,11 @@ public class TrimResource {
             switch (name) {
                 case "before" -> wanted.before = JsonBody.number(value, parser, Query.MAX_OFFSET);
                 case "dryRun" -> wanted.isDryRun = JsonBody.isTrue(name, value);
-                default -> throw BadRequestProblem.unread(name, "the body has only \"before\" and \"dryRun\"");
+                case "force" -> wanted.isForced = JsonBody.isTrue(name, value);
+                case "archived" -> wanted.isArchived = JsonBody.isTrue(name, value);
+                default ->
+                    throw BadRequestProblem.unread(
+                            name, "the body has only \"before\", \"dryRun\", \"force\" and \"archived\"");
             }
         });
         if (wanted.before < 0) {

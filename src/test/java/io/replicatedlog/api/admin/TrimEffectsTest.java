@@ -1,6 +1,7 @@
 package io.replicatedlog.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.SampleConsumerLog;
@@ -35,6 +36,11 @@ class TrimEffectsTest extends LoneNode {
         assertThat(String.join(" ", effects.protect())).isEqualTo(protect);
         assertThat(String.join(" ", effects.consumers())).isEqualTo(consumers);
         assertThat(effects.isComplete()).isTrue();
+        if (protect.isEmpty()) {
+            effects.requireNone();
+        } else {
+            assertThatThrownBy(effects::requireNone).hasMessageContainingAll("audit-*", consumers, "--force");
+        }
     }
 
     @Test
@@ -59,6 +65,12 @@ class TrimEffectsTest extends LoneNode {
         assertThat(TrimEffects.of(1, List.of("audit-*"), sample.log, new RacingClock())
                         .isComplete())
                 .isFalse();
+    }
+
+    @Test
+    void shouldRejectATrimWhoseLossesAreUnknown() {
+        assertThatThrownBy(new TrimEffects(List.of(), List.of(), false)::requireNone)
+                .hasMessageContaining("could not check");
     }
 
     private TrimEffects effects(long before, String... rules) {

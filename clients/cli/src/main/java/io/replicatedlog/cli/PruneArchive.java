@@ -1,6 +1,7 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Prune;
+import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.syntax.Age;
 import java.io.IOException;
@@ -20,6 +21,7 @@ final class PruneArchive implements Callable<Integer> {
 
     @Option(
             names = "--keep",
+            converter = AgeOption.ToKeep.class,
             required = true,
             paramLabel = "AGE",
             description = "Keep each part that contains an entry younger than this, like 6mo or 7y.")

@@ -5,6 +5,7 @@ import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.NodeStates;
+import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.JsonLine;
 import io.replicatedlog.cli.shell.Shell;
@@ -50,9 +51,13 @@ final class Trim implements Callable<Integer> {
 
     @Option(
             names = "--keep",
+            converter = AgeOption.ToKeep.class,
             paramLabel = "AGE",
             description = "With --archived: keep entries younger than this, like 30d.")
     Age keep;
+
+    @Option(names = "--force", description = "Also delete protected entries, and those that a consumer has not read.")
+    boolean isForced;
 
     @Option(names = "--dry-run", description = "Only show what would be deleted.")
     boolean isDryRun;
@@ -92,12 +97,15 @@ final class Trim implements Callable<Integer> {
             JsonObject preview = preview(calls, before);
             shell.show("Would delete " + selection + "; " + NOTHING_DELETED);
             effects(calls, state, before, preview).forEach(shell::show);
+            if (lacksForce(preview)) {
+                shell.show("This trim needs --force");
+            }
             return 0;
         }
         if (count > 0 && !isConfirmed && !shell.confirms(() -> question(calls, state, before, selection))) {
             throw new CommandFailure("Not confirmed; " + NOTHING_DELETED);
         }
-        JsonObject result = calls.change("POST", PATH, body(before, false), any -> true);
+        JsonObject result = trim(calls, state, before);
         long start = start(result);
         shell.ending().reached("the log starts at offset " + start + ", but a secondary may still have older entries");
         awaitSecondaries(calls, start);
@@ -105,6 +113,42 @@ final class Trim implements Callable<Integer> {
         shell.print("Deleted " + Words.count(count, "entry", "entries") + why + ". The log starts at offset " + start);
         effects(calls, state, before, result).forEach(shell::note);
         return 0;
+    }
+
+    private JsonObject trim(AdminCalls calls, AdminCalls.Answer state, long before) throws InterruptedException {
+        String body = JsonLine.of(json -> {
+            json.write("before", before).write("force", isForced);
+            if (archive != null) {
+                json.write("archived", true);
+            }
+        });
+        AdminCalls.Answer answer = calls.request("POST", PATH, body, any -> true);
+        if (answer.status() == 400) {
+            // A node of 0.10.0 rejects the field "force", and as the primary it would delete whatever it is asked to.
+            requireForce(calls, state, before, preview(calls, before));
+            answer = calls.request("POST", PATH, body(before, false), any -> true);
+            if (AdminCalls.CANNOT_TRIM.equals(answer.type())) {
+                shell.note("A node of 0.10.0 cannot forward --force or --archived; pass the primary as --url");
+            }
+        }
+        if (!answer.isSuccess()) {
+            throw AdminCalls.failure(List.of(answer));
+        }
+        return answer.body();
+    }
+
+    private boolean lacksForce(JsonObject preview) {
+        return !isForced
+                && (archive == null && !NodeStates.texts(preview, "protect").isEmpty()
+                        || !NodeStates.texts(preview, "consumers").isEmpty()
+                        || !preview.getBoolean("complete", true));
+    }
+
+    private void requireForce(AdminCalls calls, AdminCalls.Answer state, long before, JsonObject preview) {
+        if (lacksForce(preview)) {
+            effects(calls, state, before, preview).forEach(shell::note);
+            throw new CommandFailure("This trim needs --force; " + NOTHING_DELETED);
+        }
     }
 
     private static String body(long before, boolean onlyChecks) {
@@ -132,6 +176,7 @@ final class Trim implements Callable<Integer> {
         if (preview.status() == 403 || AdminCalls.CANNOT_TRIM.equals(preview.type())) {
             throw AdminCalls.failure(List.of(preview));
         }
+        requireForce(calls, state, before, preview.body());
         effects(calls, state, before, preview.body()).forEach(shell::note);
         return "Delete " + selection + "?";
     }
@@ -179,7 +224,6 @@ final class Trim implements Callable<Integer> {
     }
 
     private long archivedBefore(AdminCalls calls, JsonObject state) throws IOException, InterruptedException {
-        keep.warning("--keep").ifPresent(shell::note);
         long keptMs = System.currentTimeMillis() - keep.ms();
         String log = state.getString("logId", "");
         long before;

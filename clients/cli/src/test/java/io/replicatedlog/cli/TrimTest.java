@@ -51,12 +51,13 @@ class TrimTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            0                                       | {'before':0}
-            10                                      | {'before':10}
+            0                                       | {'before':0,'force':false}
+            10                                      | {'before':10,'force':false}
+            10 --force                              | {'before':10,'force':true}
             10 --dry-run --yes                      | {'before':10,'dryRun':true}
-            --archived @archive --keep 0s           | {'before':3}
-            --archived @archive --keep 36h          | {'before':2}
-            --archived @archive --keep 4d           | {'before':0}
+            --archived @archive --keep 0s           | {'before':3,'force':false,'archived':true}
+            --archived @archive --keep 36h          | {'before':2,'force':false,'archived':true}
+            --archived @archive --keep 4d           | {'before':0,'force':false,'archived':true}
             --archived @archive --keep 0s --dry-run | {'before':3,'dryRun':true}
             """)
     void shouldAskOnlyForEntriesThatAreNamedOrArchivedAndOld(String arguments, String body) throws IOException {
@@ -106,7 +107,7 @@ class TrimTest {
 
         assertThat(box.onTerminal("n", "trim", "5", "--yes")).doesNotContain("[y/N]");
 
-        assertThat(sent()).containsExactly("{'before':5}");
+        assertThat(sent()).containsExactly("{'before':5,'force':false}");
     }
 
     @Test
@@ -129,6 +130,28 @@ class TrimTest {
                 .extracting(Result::status, Result::out)
                 .containsExactly(1, "");
         assertThat(sent()).containsOnly("{'before':5,'dryRun':true}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            3                             | 'protect':['audit-*'],'complete':true | 1
+            3                             | 'complete':false                      | 1
+            3                             | 'complete':true                       | 0
+            3 --force                     | 'protect':['audit-*'],'complete':true | 0
+            --archived @archive --keep 0s | 'protect':['audit-*'],'complete':true | 0
+            --archived @archive --keep 0s | 'consumers':['mail'],'complete':true  | 1
+            """)
+    void shouldCheckTheLossesItselfForAPrimaryOfTheLastRelease(String arguments, String losses, int status)
+            throws IOException {
+        archiveThreeDays();
+        state(LOG)
+                .on("/trim", 400, "{'detail':'unknown field'}")
+                .on("/trim", 200, "{'start':0,'entries':3," + losses + "}");
+
+        Result result = run("trim " + arguments);
+
+        assertThat(result.status()).as(result.toString()).isEqualTo(status);
+        assertThat(sent().contains("{'before':3}")).isEqualTo(status == 0);
     }
 
     private StubNode state(UUID log) {

@@ -130,7 +130,7 @@ class ManyStreamsBenchmark {
     private void sayTrim() {
         long before = indexMb();
         long startNs = System.nanoTime();
-        assertThat(client.post("/api/v1/trim", "{\"before\":" + client.end() / 10 * 9 + "}")
+        assertThat(client.post("/api/v1/trim", "{\"force\":true,\"before\":" + client.end() / 10 * 9 + "}")
                         .status())
                 .isEqualTo(200);
         await().atMost(Duration.ofMinutes(10)).until(() -> indexMb() <= before / 5);

@@ -150,7 +150,7 @@ final class SlowedLog implements SlowedCluster {
     public void discardMessages() {
         LogClient primary = cluster.awaitPrimary().admin();
         long last = primary.append("last", Contender.NODES).offset();
-        LogClient.Answer trimmed = primary.post("/api/v1/trim", "{\"before\":" + last + "}");
+        LogClient.Answer trimmed = primary.post("/api/v1/trim", "{\"force\":true,\"before\":" + last + "}");
         assertThat(trimmed.status()).as(trimmed.body()).isEqualTo(200);
     }
 

@@ -205,7 +205,7 @@ class StuckConsumerIT {
         assertThat(curl("/set-aside", "--json", "{\"offset\":" + trimmed + "}")).contains("\"entries\":1");
         await().atMost(Duration.ofSeconds(90)).until(() -> !curl("").contains("\"position\":" + erased + ","));
         assertThat(primary.admin()
-                        .post("/api/v1/trim", "{\"before\":" + (trimmed + 1) + "}")
+                        .post("/api/v1/trim", "{\"force\":true,\"before\":" + (trimmed + 1) + "}")
                         .status())
                 .isEqualTo(200);
 

@@ -500,7 +500,7 @@ final class FaultLab implements AutoCloseable {
         LogClient primary = cluster.awaitLeader().client();
         int committed = primary.cluster().getInt("committed");
         trimmed.addAll(messages(primary).subList(trimmed.size(), Math.max(trimmed.size(), committed / 2)));
-        primary.post("/api/v1/trim", "{\"before\":" + committed / 2 + "}");
+        primary.post("/api/v1/trim", "{\"force\":true,\"before\":" + committed / 2 + "}");
     }
 
     /** The log of a node from offset 0 on, including the trimmed and the erased messages. */

@@ -311,7 +311,7 @@ class StandstillIT {
 
     private void assertTrims(Host leader, long before) {
         acknowledged.keySet().removeIf(offset -> offset < before);
-        assertSucceeded(leader.admin().post("/api/v1/trim", "{\"before\":" + before + "}"));
+        assertSucceeded(leader.admin().post("/api/v1/trim", "{\"force\":true,\"before\":" + before + "}"));
         for (Host host : cluster.hosts()) {
             await(host + " has trimmed")
                     .atMost(LIMIT)

@@ -235,7 +235,7 @@ class BankIT {
                 .until(balances::oldestNeeded, needed -> needed >= least);
         assertThat(cluster.awaitLeader()
                         .client()
-                        .post("/api/v1/trim", "{\"before\":" + before + "}")
+                        .post("/api/v1/trim", "{\"force\":true,\"before\":" + before + "}")
                         .status())
                 .isEqualTo(200);
         return before;

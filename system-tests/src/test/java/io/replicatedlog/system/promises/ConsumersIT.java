@@ -181,7 +181,8 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
         awaitHandled("one handled 0");
         one.close();
         long start = append("kept", "lost", "left") + 1;
-        assertThat(primary.post("/api/v1/trim", "{\"before\":" + start + "}").status())
+        assertThat(primary.post("/api/v1/trim", "{\"force\":true,\"before\":" + start + "}")
+                        .status())
                 .isEqualTo(200);
         await().atMost(SOON).until(() -> cluster.secondary(1).client().cluster().getInt("start") == start);
 
@@ -226,7 +227,8 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
         new Consumers(log).rewind("late", "late-*", append("late-1", "lost"));
         awaitMetric("lost\\{consumer=\"late\".* 0.0", true);
         long start = append("other", "kept");
-        assertThat(primary.post("/api/v1/trim", "{\"before\":" + start + "}").status())
+        assertThat(primary.post("/api/v1/trim", "{\"force\":true,\"before\":" + start + "}")
+                        .status())
                 .isEqualTo(200);
 
         awaitMetric("lost\\{consumer=\"late\".* 1.0", true);

@@ -249,7 +249,7 @@ class LonePrimaryIT {
         assertProblem(append, 400);
         assertThat(append.json().getString("detail")).contains("\"w\"", "body");
         assertProblem(primary.post(APPEND, "{\"message\":\"x\",\"timeout\":3}"), 400);
-        assertProblem(primary.post("/api/v1/trim", "{\"before\":0,\"force\":true}"), 400);
+        assertProblem(primary.post("/api/v1/trim", "{\"before\":0,\"forced\":true}"), 400);
         for (String read : List.of("messages?order=newest", "entries?offset=3", "entries/0?w=1", "cluster?verbose")) {
             assertProblem(primary.get("/api/v1/" + read), 400);
         }

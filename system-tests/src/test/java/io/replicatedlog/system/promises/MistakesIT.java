@@ -96,7 +96,7 @@ class MistakesIT {
         causes.put("erase outbox:shop", "replicatedlog.protect has the rule outbox:*");
         causes.put("erase --offset " + audited, "replicatedlog.protect has the rule audit-*");
         causes.put("erase order-1*", "replicatedlog.protect has the rule order-*");
-        causes.put("prune archive/ --keep 7m", "--keep 7m means 7 minutes");
+        causes.put("prune archive/ --keep 7d", "--keep 7d means 7 days");
         causes.put("restore archive/ " + data, "");
         causes.put("copy archive/ " + data, "");
         causes.put("backup " + data, "");

@@ -115,7 +115,7 @@ class ProtectedTrailIT {
                         "REPLICATEDLOG_REVOKED_FILE",
                                 Files.writeString(folder.resolve("revoked"), "leaver")
                                         .toString(),
-                        "REPLICATEDLOG_EXPIRE", "mail-*=1y,cart-*=6m",
+                        "REPLICATEDLOG_EXPIRE", "mail-*=1y,cart-*=6mo",
                         "REPLICATEDLOG_RETENTION_BYTES", "1000000000"));
         lift(secondaries.get(0));
         await().atMost(Duration.ofSeconds(30))
@@ -125,7 +125,6 @@ class ProtectedTrailIT {
                         .containsOnlyOnce("other rules")
                         .contains("Protected streams: audit-*\n"));
         assertThat(run(ERASER, "status")).contains("other rules: protect").doesNotContain("audit-");
-        assertThat(secondaries.get(0).node().log()).contains("erases the entries of cart-* after 6 minutes");
         assertThat(primary.admin().get("/metrics").body())
                 .containsPattern("replicatedlog_secondary_other_rules\\{.*"
                         + secondaries.get(0).port() + ".*} 1");

@@ -56,6 +56,33 @@ class TrimIT {
         cluster.nodes().forEach(node -> assertTrimmedTo3(node.client()));
     }
 
+    @Test
+    void shouldTakeUnreadEntriesFromAConsumerOnlyByForce(LibertyCluster cluster) {
+        LogClient secondary = cluster.secondary(1).client();
+        appendFive(cluster);
+        assertThat(secondary
+                        .post(
+                                "/api/v1/streams/consumer:slow",
+                                "{\"message\":\"{\\\"streams\\\":\\\"order-*\\\",\\\"next\\\":0}\"}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(secondary
+                        .post("/api/v1/streams/order-1", "{\"message\":\"unread\"}")
+                        .status())
+                .isEqualTo(200);
+
+        LogClient.Answer rejected = secondary.post("/api/v1/trim", "{\"before\":7,\"archived\":true}");
+
+        assertThat(rejected.problem()).endsWith("cannot-trim");
+        assertThat(rejected.body()).contains("(slow)");
+        assertThat(cluster.primary().client().cluster().getInt("start")).isZero();
+        assertThat(secondary
+                        .post("/api/v1/trim", "{\"before\":7,\"force\":true}")
+                        .json()
+                        .getInt("start"))
+                .isEqualTo(7);
+    }
+
     private static void appendFive(LibertyCluster cluster) {
         for (String message : new String[] {"a", "b", "c", "d", "e"}) {
             assertThat(cluster.primary().client().append(message, 3).status()).isEqualTo(200);
