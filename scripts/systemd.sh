@@ -144,6 +144,12 @@ step_backup() {
   # An equal copy of a part has another time. A run by root leaves no file that the timer cannot read.
   on admin "touch -d 2020-01-01 $archive/*.part; echo paid | replicated-log append order-18; replicated-log backup $archive/"
   on admin 'systemctl start replicated-log-backup; replicated-log read order-18 --backup /var/bucket/logs/*/ | grep paid'
+  # A fresh erasure can still be undone. Once it is due, neither the archive nor the bucket has the message.
+  on admin 'echo "1 Main Street" | replicated-log append customer-17; systemctl start replicated-log-backup'
+  on admin 'replicated-log erase customer-17 --yes; systemctl start replicated-log-backup; grep -r "1 Main Street" /var/bucket'
+  on admin 'echo ARCHIVE_ERASE_AFTER=0s >>/etc/replicated-log-backup.env; systemctl reset-failed replicated-log-backup
+    systemctl start replicated-log-backup'
+  on admin "if grep -r '1 Main Street' $archive /var/bucket; then exit 1; fi; replicated-log check /var/bucket/logs/*/"
 }
 
 evidence_status() { on admin 'sed -n "s/^replicatedlog_evidence_status //p" /var/lib/prometheus/node-exporter/replicated-log.prom'; }

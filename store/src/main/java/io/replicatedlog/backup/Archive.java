@@ -1,4 +1,5 @@
 package io.replicatedlog.backup;
+import java.nio.channels.FileChannel;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A backup in a directory of files that never change: {@link PartFile}s, their lists of erasures ({@link Summary}),
+ * A backup in a directory of files that only a {@link Rewrite} replaces: {@link PartFile}s, their lists of erasures ({@link Summary}),
  * {@link Gap}s and {@link AgeFile}s. Files with other names are ignored. Parts may overlap, as after two machines have saved the same entries.
  * A backup file is read as an archive with one part. Immutable.
  */
@@ -204,6 +205,11 @@ public final class Archive {
         return gaps;
     }
 
+    /** Returns whether parts before the start were moved elsewhere, and not pruned. */
+    boolean lacksFirstParts() {
+        return !isAccepted(new Gap(log, 0, start()));
+    }
+
     /** The marker of a beginning excuses no hole: another writer of the same archive may have begun later. */
     private boolean isAccepted(Gap gap) {
         long next = gap.from();
@@ -295,7 +301,7 @@ public final class Archive {
         }
     }
 
-    private void readErasures(PartFile part, long from, long end, Consumer<Entry> receiver) throws IOException {
+    void readErasures(PartFile part, long from, long end, Consumer<Entry> receiver) throws IOException {
         read(part, from, end, (previousEpoch, records) -> {
             for (long offset = records.first(); offset < records.end(); offset++) {
                 if (records.kindAt(offset) == Entry.Kind.ERASURE) {
@@ -341,6 +347,11 @@ public final class Archive {
         }
     }
 
+    /** Passes on all records of one part, also those that an overlapping part has too. */
+    void read(PartFile part, Reader reader) throws IOException {
+        read(part, 0, part.end(), reader);
+    }
+
     /** Checks every byte of every part, and that names and lists say the truth. @return a line for each fault */
     public List<String> check(BackupFile.Reader progress) throws IOException {
         List<String> faults = new ArrayList<>();
@@ -374,17 +385,18 @@ public final class Archive {
 
     private Summary summarize(PartFile part, Reader reader) throws IOException {
         Summary summary = new Summary();
-        read(part, 0, part.end(), (previousEpoch, records) -> {
+        read(part, (previousEpoch, records) -> {
             summary.add(records);
             reader.read(previousEpoch, records);
         });
         return summary;
     }
 
+    /** Sees one version of the part, even if it is replaced meanwhile. */
     private Content read(PartFile part, long from, long end, Reader reader) throws IOException {
-        try {
+        try (FileChannel file = FileChannel.open(part.file())) {
             long[] epoch = {header(part).previousEpoch()};
-            Content content = BackupFile.finished(part.file(), records -> {
+            Content content = BackupFile.finished(file, records -> {
                 Records wanted = within(records, from, Math.min(end, part.end()));
                 if (!wanted.isEmpty()) {
                     reader.read(
@@ -396,7 +408,7 @@ public final class Archive {
             if (ofFile.isPresent() && content.end() < part.end()) {
                 throw new ArchiveException("the backup changed while it was read");
             }
-            if (ofFile.isEmpty() && (content.end() != part.end() || content.soundBytes() != Files.size(part.file()))) {
+            if (ofFile.isEmpty() && (content.end() != part.end() || content.soundBytes() != file.size())) {
                 throw new ArchiveException(part.file() + " is damaged: it does not end at offset " + part.end());
             }
             return content;

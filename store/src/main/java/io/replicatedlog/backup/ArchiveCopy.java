@@ -92,12 +92,12 @@ public record ArchiveCopy(
                 (previousEpoch, records) -> history.add(backup, previousEpoch, records));
     }
 
-    /** Parts never change, so a copy cannot take a message out of an existing archive. */
+    /** A copy only adds parts, so it cannot take a message out of an existing archive. */
     private void requireClean(Archive found, Erasures erasures, Consumer<Records> progress) throws IOException {
         found.read(Archive.Selection.from(0), (previousEpoch, records) -> {
             progress.accept(records);
             if (erasures.applyWithCopies(records) != records) {
-                throw new ArchiveException(directory + " has messages that are erased, and its parts never change."
+                throw new ArchiveException(directory + " has messages that are erased, and a copy changes no part."
                         + " Nothing was copied; copy " + backup + " into a new directory, and then delete " + directory
                         + ". To join backups first, use --accept-erased, and copy the result into a new directory");
             }

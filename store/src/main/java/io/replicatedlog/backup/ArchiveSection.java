@@ -27,7 +27,7 @@ final class ArchiveSection {
 
     private final Erasures later = new Erasures();
 
-    /** The number of entries that a later erasure had blanked before the backup got them. */
+    /** The number of entries that a later erasure has blanked in the backup. */
     private long blank;
 
     ArchiveSection(Archive archive, Range range, Consumer<String> notes) throws IOException {
@@ -114,7 +114,8 @@ final class ArchiveSection {
     void reportBlank() {
         if (blank > 0) {
             notes.accept("Not recovered: " + blank + (blank == 1 ? " message was" : " messages were")
-                    + " erased before " + archive + " got the entries. Only an older backup can have those messages");
+                    + " erased before " + archive + " got the entries, or backup has since removed the bytes."
+                    + " Only an older backup can have those messages");
         }
     }
 }

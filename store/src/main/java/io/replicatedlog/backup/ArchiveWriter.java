@@ -1,4 +1,11 @@
 package io.replicatedlog.backup;
+import java.util.function.UnaryOperator;
+import java.util.TreeSet;
+import java.util.Collection;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.CopyOption;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
@@ -24,7 +31,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Adds parts to an {@link Archive}. A file gets its name only when it is complete and durable, so the archive is valid at every
+ * Adds and replaces parts of an {@link Archive}. A file gets its name only when it is complete and durable, so the archive is valid at every
  * moment. One writer at a time has the directory. Not thread-safe.
  */
 final class ArchiveWriter implements Closeable {
@@ -38,10 +45,14 @@ final class ArchiveWriter implements Closeable {
     private static final String LOCK = ".lock";
     private static final String INCOMPLETE = ".incomplete";
 
+    /** Names the replaced parts. An upload overwrites only these, so that damage never reaches a bucket, and then deletes the list. */
+    private static final String REWRITTEN = ".rewritten";
+
     private final Path directory;
     private final long partBytes;
     private final long partMs;
     private final FileChannel lock;
+    private final Runnable afterStep;
 
     /** The archive as it was found; empty without a part. */
     private final Optional<Archive> found;
@@ -62,6 +73,12 @@ final class ArchiveWriter implements Closeable {
     }
 
     ArchiveWriter(Path directory, long partBytes, long partMs) throws IOException {
+        this(directory, partBytes, partMs, () -> {});
+    }
+
+    /** @param afterStep runs after each write and rename, where a crash would leave another state */
+    ArchiveWriter(Path directory, long partBytes, long partMs, Runnable afterStep) throws IOException {
+        this.afterStep = afterStep;
         this.directory = directory;
         this.partBytes = partBytes;
         this.partMs = partMs;
@@ -207,6 +224,51 @@ final class ArchiveWriter implements Closeable {
         }
     }
 
+    /** Must precede {@link #replace}, so that no crash hides a replaced part from the upload. */
+    void announceReplacing(List<PartFile> parts) throws IOException {
+        Set<String> names = new TreeSet<>(lines(directory.resolve(REWRITTEN)));
+        parts.forEach(part -> names.add(part.file().getFileName().toString()));
+        store(REWRITTEN, names);
+    }
+
+    /** @param edit keeps all that the part's name says: offsets, times and erasures */
+    void replace(Archive archive, PartFile part, UnaryOperator<Records> edit) throws IOException {
+        finish();
+        try (FileChannel file = create()) {
+            CRC32C sum = new CRC32C();
+            archive.read(part, (previousEpoch, records) -> {
+                if (records.first() == part.from()) {
+                    Part begin = new Part(part.log(), part.from(), previousEpoch, RecordFormat.VERSION);
+                    sum.update(begin.encode());
+                    write(begin.encode(), file);
+                }
+                Records edited = edit.apply(records);
+                sum.update(edited.bytes());
+                write(edited.bytes(), file);
+            });
+            write(Part.end(part.end(), sum), file);
+            publish(file, part.file(), ATOMIC_MOVE);
+        }
+    }
+
+    /** Creates or replaces a small file. */
+    void store(String name, Collection<String> lines) throws IOException {
+        finish();
+        try (FileChannel file = create()) {
+            write(ISO_8859_1.encode(String.join("\n", lines) + "\n"), file);
+            publish(file, directory.resolve(name), ATOMIC_MOVE);
+        }
+    }
+
+    /** The lines that {@link #store} has written; none for a missing file. */
+    static List<String> lines(Path file) throws IOException {
+        try {
+            return Files.readAllLines(file, ISO_8859_1);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
     private FileChannel create() throws IOException {
         Path file = directory.resolve(INCOMPLETE);
         Files.deleteIfExists(file);
@@ -224,6 +286,7 @@ final class ArchiveWriter implements Closeable {
                             + "; the archive is valid, and the next run continues it",
                     e);
         }
+        afterStep.run();
     }
 
     private void publish(byte[] content, Path name) throws IOException {
@@ -235,10 +298,11 @@ final class ArchiveWriter implements Closeable {
         }
     }
 
-    private void publish(FileChannel incomplete, Path name) throws IOException {
+    private void publish(FileChannel incomplete, Path name, CopyOption... options) throws IOException {
         incomplete.force(true);
-        Files.move(directory.resolve(INCOMPLETE), name);
+        Files.move(directory.resolve(INCOMPLETE), name, options);
         PosixFiles.forceDirectory(directory);
+        afterStep.run();
     }
 
     /** Discards the unfinished part. */

@@ -18,16 +18,22 @@ public record Archives(Backups reports) {
      *
      * @param acceptsGaps whether to continue although entries were trimmed
      * @param keep the archive's age from now on; empty to leave the age as it is
+     * @param eraseAfter the age from which the messages of an erasure are removed from the parts
      * @return the lines for the operator
      */
-    public List<String> save(BackupSource node, Path directory, boolean acceptsGaps, Optional<Age> keep)
+    public List<String> save(BackupSource node, Path directory, boolean acceptsGaps, Optional<Age> keep, Age eraseAfter)
             throws IOException {
         reports.reached().accept("the archive is valid, and the next backup continues it");
         try (ArchiveWriter writer = new ArchiveWriter(directory)) {
             String holds = extend(node, writer, directory, acceptsGaps);
-            return keep.isEmpty()
+            List<String> lines = keep.isEmpty()
                     ? List.of(holds)
                     : List.of(holds, changeAge(writer, directory, keep.get()).describe(directory));
+            Optional<Archive> archive = Archive.find(directory);
+            if (archive.isPresent()) {
+                new Rewrite(directory, writer, archive.get(), reports).run(eraseAfter, node::earlierClockMs);
+            }
+            return lines;
         } catch (DamagedBackupException e) {
             throw new IOException("What " + node.url() + " sends is " + e.getMessage(), e);
         }

@@ -2,9 +2,9 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.log.Records;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -94,7 +94,9 @@ public final class BackupFile {
      * @throws DamagedBackupException if the file differs from what was written; an interrupted file is not damaged
      */
     public static Optional<Content> read(Path file, Reader reader) throws IOException {
-        return scan(file, reader).content();
+        try (FileChannel in = FileChannel.open(file)) {
+            return scan(in, reader).content();
+        }
     }
 
     /**
@@ -104,15 +106,21 @@ public final class BackupFile {
      * @throws DamagedBackupException also if no part is finished
      */
     public static Content finished(Path file, Reader reader) throws IOException {
+        try (FileChannel in = FileChannel.open(file)) {
+            return finished(in, reader);
+        }
+    }
+
+    /** @param file at its first byte; it stays open */
+    static Content finished(FileChannel file, Reader reader) throws IOException {
         BackupReader backup = scan(file, reader);
         return backup.finished()
                 .orElseThrow(() -> DamagedBackupException.at(
                         backup.position(), "the first transfer was interrupted, and no part is finished"));
     }
 
-    private static BackupReader scan(Path file, Reader reader) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            BackupReader backup = new BackupReader(in, Optional.empty(), reader, OutputStream.nullOutputStream());
+    private static BackupReader scan(FileChannel file, Reader reader) throws IOException {
+            BackupReader backup = new BackupReader(Channels.newInputStream(file), Optional.empty(), reader, OutputStream.nullOutputStream());
             DamagedBackupException damage;
             try {
                 backup.read();
@@ -127,6 +135,5 @@ public final class BackupFile {
                 throw damage;
             }
             return backup;
-        }
     }
 }

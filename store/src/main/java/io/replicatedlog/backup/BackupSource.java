@@ -37,6 +37,9 @@ public record BackupSource(
     /** The places where a command takes the trusted authorities. */
     public static final String AUTHORITIES = "--cacert or REPLICATEDLOG_CACERT";
 
+    /** The date of a response has whole seconds, and a server may cache it for another one. */
+    private static final long DATE_LAG_MS = 2_000;
+
     /**
      * The id of the node's present log; empty if the node does not report one.
      *
@@ -49,6 +52,15 @@ public record BackupSource(
     /** The first offset of the node's log; 0 if the node does not report it. */
     long start() throws IOException {
         return state().get("start") instanceof JsonNumber start ? start.longValue() : 0;
+    }
+
+    /** The time by this machine's clock or by the node's, whichever is earlier. So one clock that is ahead deletes nothing early. */
+    long earlierClockMs() throws IOException {
+        try (NodeCall call = call("/api/v1/cluster")) {
+            status(call);
+            long ownMs = System.currentTimeMillis();
+            return Math.min(ownMs, call.dateMs().orElse(ownMs) + DATE_LAG_MS);
+        }
     }
 
     /** Has no fields if the node rejects the request. */

@@ -1,12 +1,9 @@
 package io.replicatedlog.backup;
 
-import static java.nio.file.StandardOpenOption.READ;
-
 import io.replicatedlog.log.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 
 /**
  * Distinguishes a damaged file from an interrupted one. Both become invalid at some position: an interrupted file where
@@ -20,9 +17,8 @@ final class LaterPart {
     private LaterPart() {}
 
     /** @param backup that has read the file up to the first invalid position, at least into its first part */
-    static boolean isIn(Path file, BackupReader backup) throws IOException {
+    static boolean isIn(FileChannel in, BackupReader backup) throws IOException {
         long position = backup.position();
-        try (FileChannel in = FileChannel.open(file, READ)) {
             long size = in.size();
             if (size - position >= Part.END_BYTES
                     && isDamagedEnd(read(in, size - Part.END_BYTES, Part.END_BYTES), backup.expectedEnd())) {
@@ -40,7 +36,6 @@ final class LaterPart {
                 }
             }
             return false;
-        }
     }
 
     /**

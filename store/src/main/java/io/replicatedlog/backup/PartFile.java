@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * A file of an {@link Archive}: a backup of a range of offsets. Its name has all that a search needs, so an archive has no index
- * that would have to change.
+ * that would have to change. A {@link Rewrite} keeps the name.
  *
  * <pre>FROM-END-EARLIEST-LATEST-eERASURES-LOG.part</pre>
  *

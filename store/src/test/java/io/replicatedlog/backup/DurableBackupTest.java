@@ -38,7 +38,7 @@ class DurableBackupTest {
         Path data = folder.resolve("data");
         try (SampleSource node = new SampleSource()) {
             Task toFile = () -> backups.save(() -> node.source(true), file);
-            Task toArchive = () -> archives.save(node.source(true), archive, false, Optional.empty());
+            Task toArchive = () -> archives.save(node.source(true), archive, false, Optional.empty(), Age.FOREVER);
             node.entries = entries(0, 3, 1);
             assertThat(forced(toFile)).containsExactly("file", "", "file");
             assertThat(forced(toArchive)).containsExactly("archive/.incomplete", "archive");

@@ -1,4 +1,5 @@
 package io.replicatedlog.backup;
+import io.replicatedlog.syntax.Age;
 
 import static io.replicatedlog.backup.SampleArchive.entries;
 import static io.replicatedlog.backup.SampleArchive.files;
@@ -248,7 +249,7 @@ class ExtendedBackupTest {
 
     private List<String> save(Kind kind, boolean isConfirmed, boolean acceptsGaps) throws IOException {
         if (kind == Kind.ARCHIVE) {
-            return new Archives(backups).save(node.source(isConfirmed), backup, acceptsGaps, Optional.empty());
+            return new Archives(backups).save(node.source(isConfirmed), backup, acceptsGaps, Optional.empty(), Age.FOREVER);
         }
         backups.save(() -> node.source(isConfirmed), backup.toString());
         return lines;

@@ -1,4 +1,5 @@
 package io.replicatedlog.cli;
+import java.util.Objects;
 
 import io.replicatedlog.backup.Archive;
 import io.replicatedlog.backup.ArchiveException;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
 final class SaveBackup implements Callable<Integer> {
 
     private static final long MIN_PAUSE_MS = 1_000;
+    private static final String ERASE_AFTER = "14d";
 
     private final Shell shell;
 
@@ -68,6 +70,14 @@ final class SaveBackup implements Callable<Integer> {
             description = "Store a minimum age in the archive, like 7y or forever. prune then rejects a shorter one.")
     Age keep;
 
+    @Option(
+            names = "--erase-after",
+            converter = AgeOption.ToKeepOrForever.class,
+            paramLabel = "AGE",
+            description = "Remove erased messages from an archive once their erasure is this old; until then, you can"
+                    + " recover them. Use forever for a locked bucket. Default: " + ERASE_AFTER + ".")
+    Age eraseAfter;
+
     SaveBackup(Shell shell) {
         this.shell = shell;
     }
@@ -85,8 +95,8 @@ final class SaveBackup implements Callable<Integer> {
         } else if (isFollowing || isGapAccepted) {
             throw connection.misuse(
                     "--follow and --accept-gap need an archive: a directory, or a new name that ends with /");
-        } else if (keep != null) {
-            throw connection.misuse("--keep needs an archive: a directory, or a new name that ends with /");
+        } else if (keep != null || eraseAfter != null) {
+            throw connection.misuse((keep == null ? "--erase-after" : "--keep") + " needs an archive: a directory, or a new name that ends with /");
         } else {
             shell.backups(file, Shell.OUT, shell::print).save(this::source, file);
         }
@@ -94,7 +104,7 @@ final class SaveBackup implements Callable<Integer> {
     }
 
     private List<String> extend(boolean acceptsGaps, Optional<Age> age) throws IOException {
-        return shell.archives(shell::print).save(source(), FileNames.path(file), acceptsGaps, age);
+        return shell.archives(shell::print).save(source(), FileNames.path(file), acceptsGaps, age, Objects.requireNonNullElse(eraseAfter, Age.of(ERASE_AFTER)));
     }
 
     /** Only a fault of the archive ends the command. A later gap needs the operator's consent again. */

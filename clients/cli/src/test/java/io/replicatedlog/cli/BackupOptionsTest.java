@@ -90,6 +90,8 @@ class BackupOptionsTest {
         "restore - @new --from 1, 1, cannot read standard input",
         "check @archive, 0, offset 0 to before 4",
         "check @log, 0, offset 0 to before 7",
+        "backup @new --erase-after 1d, 2, --erase-after needs an archive",
+        "backup @archive --erase-after 6m, 2, m means minutes",
         "backup @new --follow, 2, need an archive",
         "backup @new --accept-gap, 2, need an archive"
     })

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore by a node's settings, the age of an archive, and a locked bucket, with the commands of the manual and of the units. */
+/** A restore by a node's settings, the age of an archive, and erasures in buckets, with the commands of the manual and of the units. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @Alone
 @OutsidePrograms
@@ -32,6 +32,9 @@ class ArchiveGuardsIT {
 
     private static final Path RELEASED = Release.WITH_PACKAGES.file("data/archive");
     private static final String FOLDER = "logs/20260301T020000Z/";
+
+    /** The exit status of rclone for a changed file that is immutable. */
+    private static final int RCLONE_REJECTS = 6;
 
     /** Long enough for five calls of rclone on a busy machine. */
     private static final Duration LOCK = Duration.ofSeconds(30);
@@ -108,12 +111,58 @@ class ArchiveGuardsIT {
         }
     }
 
+    @Test
+    void shouldRemoveAnErasedMessageFromAVersionedBucketAndNothingElse() throws IOException {
+        shell("replicated-log init prod --nodes " + url + "; replicated-log token a --from prod --admin --valid 1h >token")
+                .output();
+        try (Bucket bucket = new Bucket(folder);
+                Program node = shell("exec replicated-log --config prod/localhost-" + port).start()) {
+            await().atMost(Duration.ofMinutes(4))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> !node.isAlive() || isReady());
+            bucket.create("logs");
+            rclone(bucket, "rclone backend versioning s3:logs Enabled").output();
+            shell("echo 'only in the bucket' | replicated-log append order-1 --timeout 120").output();
+            runUnit(bucket, "");
+            shell("mkdir moved; cp archive/*.part moved; echo 'Main Street' | replicated-log append customer-1").output();
+            runUnit(bucket, "");
+            shell("replicated-log audit init evidence --key key; replicated-log erase customer-1 --yes;"
+                            + " replicated-log audit seal evidence --key key; rm archive/$(ls moved)")
+                    .output();
+            runUnit(bucket, "");
+            assertThat(allVersions(bucket)).contains("Main Street");
+
+            assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output())
+                    .contains("Removed erased messages from 1 part");
+
+            assertThat(allVersions(bucket)).contains("only in the bucket").doesNotContain("Main Street");
+            assertThat(shell("grep -r 'Main Street' archive").output(1)).isEmpty();
+            assertThat(rclone(bucket, "rclone copy s3:logs/$(cat archive/.folder)/ fetched; replicated-log check fetched;"
+                                    + " replicated-log restore fetched restored;"
+                                    + " replicated-log audit verify evidence --backup fetched --accept-erasure 2")
+                            .output())
+                    .contains("1 of them erased");
+
+            shell("for part in archive/*-e0-*.part; do echo damage >>$part; done").output();
+            unit(bucket).with("ARCHIVE_ERASE_AFTER", "forever").output(RCLONE_REJECTS);
+            assertThat(allVersions(bucket)).doesNotContain("damage");
+        }
+    }
+
+    private String allVersions(Bucket bucket) {
+        return rclone(bucket, "rclone cat --s3-versions s3:logs | tr -cd '[:print:]'").output();
+    }
+
     private boolean isReady() {
         return Command.succeeds("curl", "-fs", "--cacert", folder + "/prod/ca.pem", url + "/api/v1/ready");
     }
 
-    /** Runs the lines of the backup's unit that extend and upload the archive. */
     private String runUnit(Bucket bucket, String keep) throws IOException {
+        return unit(bucket).with("ARCHIVE_KEEP", keep).output();
+    }
+
+    /** The lines of the backup's unit that extend and upload the archive. */
+    private Program unit(Bucket bucket) throws IOException {
         String script = Files.readString(Path.of("systemd/replicated-log-backup.service"))
                 .replace("\\\n", "")
                 .lines()
@@ -124,9 +173,7 @@ class ArchiveGuardsIT {
                 .replace("%%", "%")
                 .replace("/usr/bin/java -Xmx128m -jar /opt/replicated-log.jar", "replicated-log");
         return rclone(bucket, script)
-                .with("ARCHIVE_KEEP", keep)
-                .with("UPLOAD_TO", "s3:logs")
-                .output();
+                .with("UPLOAD_TO", "s3:logs");
     }
 
     private Program rclone(Bucket bucket, String script) {
