@@ -1,5 +1,4 @@
 package io.replicatedlog.backup;
-import java.nio.channels.FileChannel;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
@@ -12,6 +11,7 @@ import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -120,20 +120,21 @@ public final class BackupFile {
     }
 
     private static BackupReader scan(FileChannel file, Reader reader) throws IOException {
-            BackupReader backup = new BackupReader(Channels.newInputStream(file), Optional.empty(), reader, OutputStream.nullOutputStream());
-            DamagedBackupException damage;
-            try {
-                backup.read();
-                damage = DamagedBackupException.at(backup.position(), "a record is longer than the rest of the file");
-            } catch (DamagedBackupException e) {
-                if (backup.content().isEmpty()) {
-                    throw e; // not a backup, not even an interrupted one
-                }
-                damage = e;
+        BackupReader backup = new BackupReader(
+                Channels.newInputStream(file), Optional.empty(), reader, OutputStream.nullOutputStream());
+        DamagedBackupException damage;
+        try {
+            backup.read();
+            damage = DamagedBackupException.at(backup.position(), "a record is longer than the rest of the file");
+        } catch (DamagedBackupException e) {
+            if (backup.content().isEmpty()) {
+                throw e; // not a backup, not even an interrupted one
             }
-            if (backup.content().isPresent() && LaterPart.isIn(file, backup)) {
-                throw damage;
-            }
-            return backup;
+            damage = e;
+        }
+        if (backup.content().isPresent() && LaterPart.isIn(file, backup)) {
+            throw damage;
+        }
+        return backup;
     }
 }

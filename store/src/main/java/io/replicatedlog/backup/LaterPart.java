@@ -19,23 +19,23 @@ final class LaterPart {
     /** @param backup that has read the file up to the first invalid position, at least into its first part */
     static boolean isIn(FileChannel in, BackupReader backup) throws IOException {
         long position = backup.position();
-            long size = in.size();
-            if (size - position >= Part.END_BYTES
-                    && isDamagedEnd(read(in, size - Part.END_BYTES, Part.END_BYTES), backup.expectedEnd())) {
-                return true;
-            }
-            long end = backup.content().orElseThrow().end();
-            long mostEnd = end + (size - position) / RecordFormat.HEADER_BYTES;
-            for (long from = position; from < size; from += WINDOW_BYTES) {
-                // Windows overlap, because a header or an end may cross a border.
-                ByteBuffer window = read(in, from, WINDOW_BYTES + Part.BEGIN_BYTES - 1);
-                for (int at = 0; at <= window.limit() - Part.END_BYTES; at++) {
-                    if (isBeginning(window, at) || from + at > position && isEnd(window, at, end, mostEnd)) {
-                        return true;
-                    }
+        long size = in.size();
+        if (size - position >= Part.END_BYTES
+                && isDamagedEnd(read(in, size - Part.END_BYTES, Part.END_BYTES), backup.expectedEnd())) {
+            return true;
+        }
+        long end = backup.content().orElseThrow().end();
+        long mostEnd = end + (size - position) / RecordFormat.HEADER_BYTES;
+        for (long from = position; from < size; from += WINDOW_BYTES) {
+            // Windows overlap, because a header or an end may cross a border.
+            ByteBuffer window = read(in, from, WINDOW_BYTES + Part.BEGIN_BYTES - 1);
+            for (int at = 0; at <= window.limit() - Part.END_BYTES; at++) {
+                if (isBeginning(window, at) || from + at > position && isEnd(window, at, end, mostEnd)) {
+                    return true;
                 }
             }
-            return false;
+        }
+        return false;
     }
 
     /**

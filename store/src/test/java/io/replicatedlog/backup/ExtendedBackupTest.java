@@ -1,5 +1,4 @@
 package io.replicatedlog.backup;
-import io.replicatedlog.syntax.Age;
 
 import static io.replicatedlog.backup.SampleArchive.entries;
 import static io.replicatedlog.backup.SampleArchive.files;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -249,7 +249,8 @@ class ExtendedBackupTest {
 
     private List<String> save(Kind kind, boolean isConfirmed, boolean acceptsGaps) throws IOException {
         if (kind == Kind.ARCHIVE) {
-            return new Archives(backups).save(node.source(isConfirmed), backup, acceptsGaps, Optional.empty(), Age.FOREVER);
+            return new Archives(backups)
+                    .save(node.source(isConfirmed), backup, acceptsGaps, Optional.empty(), Age.FOREVER);
         }
         backups.save(() -> node.source(isConfirmed), backup.toString());
         return lines;

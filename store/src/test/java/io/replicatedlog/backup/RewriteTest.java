@@ -1,15 +1,9 @@
 package io.replicatedlog.backup;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.concurrent.FutureTask;
-import java.time.Duration;
-import java.net.URI;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.ServerSocket;
 
 import static io.replicatedlog.backup.SampleArchive.entries;
 import static io.replicatedlog.backup.SampleArchive.erasure;
 import static io.replicatedlog.backup.SampleArchive.message;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,14 +16,20 @@ import io.replicatedlog.syntax.Age;
 import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -200,12 +200,13 @@ class RewriteTest {
     void shouldTakeTheTimeOfANodeWhoseClockIsEarlier() throws Exception {
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             URI url = URI.create("http://127.0.0.1:" + node.getLocalPort());
-            FutureTask<Long> now = new FutureTask<>(
-                    new BackupSource(url, Optional.empty(), Optional.empty(), true, Duration.ofSeconds(30))::earlierClockMs);
+            FutureTask<Long> now = new FutureTask<>(new BackupSource(
+                    url, Optional.empty(), Optional.empty(), true, Duration.ofSeconds(30))::earlierClockMs);
             new Thread(now).start();
             try (Socket call = node.accept()) {
                 call.getOutputStream()
-                        .write("HTTP/1.1 200 OK\r\nDate: Thu, 01 Jan 1970 00:01:00 GMT\r\nContent-Length: 0\r\n\r\n".getBytes(UTF_8));
+                        .write("HTTP/1.1 200 OK\r\nDate: Thu, 01 Jan 1970 00:01:00 GMT\r\nContent-Length: 0\r\n\r\n"
+                                .getBytes(UTF_8));
                 assertThat(now.get()).isBetween(60_000L, 62_000L);
             }
         }
@@ -222,7 +223,9 @@ class RewriteTest {
         Erasures erasures = Archive.open(old).erasures(0);
         List<Entry> shown = new ArrayList<>();
         Archive.open(old)
-                .read(Archive.Selection.from(0), (epoch, records) -> erasures.applyWithCopies(records).forEach(shown::add));
+                .read(
+                        Archive.Selection.from(0),
+                        (epoch, records) -> erasures.applyWithCopies(records).forEach(shown::add));
         assertThat(SampleArchive.read(old)).isNotEqualTo(shown);
 
         rewrite(old, Integer.MAX_VALUE);
@@ -247,7 +250,8 @@ class RewriteTest {
 
     private static Entry erasureAt(long offset, long ms, String streams) {
         String message = new Erasure(streams, offset).message("");
-        return new Entry(offset, 1, ms, 0, "", Erasure.STREAM, RecordFormat.UNKNOWN_PREVIOUS, message, Entry.Kind.ERASURE, "");
+        return new Entry(
+                offset, 1, ms, 0, "", Erasure.STREAM, RecordFormat.UNKNOWN_PREVIOUS, message, Entry.Kind.ERASURE, "");
     }
 
     /** Damages a part in a way that only reading it shows. */

@@ -1,5 +1,4 @@
 package io.replicatedlog.cli;
-import java.util.Objects;
 
 import io.replicatedlog.backup.Archive;
 import io.replicatedlog.backup.ArchiveException;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -96,7 +96,8 @@ final class SaveBackup implements Callable<Integer> {
             throw connection.misuse(
                     "--follow and --accept-gap need an archive: a directory, or a new name that ends with /");
         } else if (keep != null || eraseAfter != null) {
-            throw connection.misuse((keep == null ? "--erase-after" : "--keep") + " needs an archive: a directory, or a new name that ends with /");
+            throw connection.misuse((keep == null ? "--erase-after" : "--keep")
+                    + " needs an archive: a directory, or a new name that ends with /");
         } else {
             shell.backups(file, Shell.OUT, shell::print).save(this::source, file);
         }
@@ -104,7 +105,13 @@ final class SaveBackup implements Callable<Integer> {
     }
 
     private List<String> extend(boolean acceptsGaps, Optional<Age> age) throws IOException {
-        return shell.archives(shell::print).save(source(), FileNames.path(file), acceptsGaps, age, Objects.requireNonNullElse(eraseAfter, Age.of(ERASE_AFTER)));
+        return shell.archives(shell::print)
+                .save(
+                        source(),
+                        FileNames.path(file),
+                        acceptsGaps,
+                        age,
+                        Objects.requireNonNullElse(eraseAfter, Age.of(ERASE_AFTER)));
     }
 
     /** Only a fault of the archive ends the command. A later gap needs the operator's consent again. */

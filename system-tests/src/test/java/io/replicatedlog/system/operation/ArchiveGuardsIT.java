@@ -113,18 +113,22 @@ class ArchiveGuardsIT {
 
     @Test
     void shouldRemoveAnErasedMessageFromAVersionedBucketAndNothingElse() throws IOException {
-        shell("replicated-log init prod --nodes " + url + "; replicated-log token a --from prod --admin --valid 1h >token")
+        shell("replicated-log init prod --nodes " + url
+                        + "; replicated-log token a --from prod --admin --valid 1h >token")
                 .output();
         try (Bucket bucket = new Bucket(folder);
-                Program node = shell("exec replicated-log --config prod/localhost-" + port).start()) {
+                Program node = shell("exec replicated-log --config prod/localhost-" + port)
+                        .start()) {
             await().atMost(Duration.ofMinutes(4))
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> !node.isAlive() || isReady());
             bucket.create("logs");
             rclone(bucket, "rclone backend versioning s3:logs Enabled").output();
-            shell("echo 'only in the bucket' | replicated-log append order-1 --timeout 120").output();
+            shell("echo 'only in the bucket' | replicated-log append order-1 --timeout 120")
+                    .output();
             runUnit(bucket, "");
-            shell("mkdir moved; cp archive/*.part moved; echo 'Main Street' | replicated-log append customer-1").output();
+            shell("mkdir moved; cp archive/*.part moved; echo 'Main Street' | replicated-log append customer-1")
+                    .output();
             runUnit(bucket, "");
             shell("replicated-log audit init evidence --key key; replicated-log erase customer-1 --yes;"
                             + " replicated-log audit seal evidence --key key; rm archive/$(ls moved)")
@@ -137,20 +141,24 @@ class ArchiveGuardsIT {
 
             assertThat(allVersions(bucket)).contains("only in the bucket").doesNotContain("Main Street");
             assertThat(shell("grep -r 'Main Street' archive").output(1)).isEmpty();
-            assertThat(rclone(bucket, "rclone copy s3:logs/$(cat archive/.folder)/ fetched; replicated-log check fetched;"
-                                    + " replicated-log restore fetched restored;"
-                                    + " replicated-log audit verify evidence --backup fetched --accept-erasure 2")
+            assertThat(rclone(
+                                    bucket,
+                                    "rclone copy s3:logs/$(cat archive/.folder)/ fetched; replicated-log check fetched;"
+                                            + " replicated-log restore fetched restored;"
+                                            + " replicated-log audit verify evidence --backup fetched --accept-erasure 2")
                             .output())
                     .contains("1 of them erased");
 
-            shell("for part in archive/*-e0-*.part; do echo damage >>$part; done").output();
+            shell("for part in archive/*-e0-*.part; do echo damage >>$part; done")
+                    .output();
             unit(bucket).with("ARCHIVE_ERASE_AFTER", "forever").output(RCLONE_REJECTS);
             assertThat(allVersions(bucket)).doesNotContain("damage");
         }
     }
 
     private String allVersions(Bucket bucket) {
-        return rclone(bucket, "rclone cat --s3-versions s3:logs | tr -cd '[:print:]'").output();
+        return rclone(bucket, "rclone cat --s3-versions s3:logs | tr -cd '[:print:]'")
+                .output();
     }
 
     private boolean isReady() {
@@ -172,8 +180,7 @@ class ArchiveGuardsIT {
                 .replace("$$", "$")
                 .replace("%%", "%")
                 .replace("/usr/bin/java -Xmx128m -jar /opt/replicated-log.jar", "replicated-log");
-        return rclone(bucket, script)
-                .with("UPLOAD_TO", "s3:logs");
+        return rclone(bucket, script).with("UPLOAD_TO", "s3:logs");
     }
 
     private Program rclone(Bucket bucket, String script) {
