@@ -139,6 +139,15 @@ class OrderOfCallsTest extends AppenderFixture {
         assertThat(HttpNode.messages(sent.body())).containsExactly("a");
     }
 
+    @Test
+    void shouldSendAMessageThatExceedsTheSizeOfARequestAsItIs() {
+        String large = "x".repeat(3 * LIMITS.requestBytes());
+
+        append(large);
+
+        assertThat(HttpNode.messages(nodes.next().body())).containsExactly(large);
+    }
+
     private void start(boolean endsAfterFailure) {
         appender = appender(
                 new Appender.Limits(100, 10_000, 100, 10_000, TIMEOUT_MS, endsAfterFailure), nodes.completions());
