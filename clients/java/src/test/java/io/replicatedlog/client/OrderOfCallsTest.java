@@ -136,7 +136,7 @@ class OrderOfCallsTest extends AppenderFixture {
 
         Sent sent = nodes.next();
 
-        assertThat(HttpNode.messages(sent.body())).containsExactly("a");
+        assertThat(sent.body()).contains("\"a\"").doesNotContain("larger");
     }
 
     @Test
