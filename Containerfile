@@ -57,7 +57,7 @@ COPY --from=build /build/distribution/container/ /usr/local/bin/
 
 USER 1001
 # Starts the server once, for the caches with which every container starts. An image without them only starts more slowly.
-RUN java -XX:+UseSerialGC -cp /opt/replicated-log io.replicatedlog.cli.node.CacheBuild /opt/ol/wlp || echo "The image has no caches"
+RUN jar-java io.replicatedlog.cli.node.CacheBuild /opt/ol/wlp || echo "The image has no caches"
 
 # What runs is what was built: files are not watched.
 # Liberty sometimes fails to cancel its startup check, which by default then runs ten times a second for ever.
