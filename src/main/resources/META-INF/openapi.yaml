@@ -238,7 +238,7 @@ paths:
       summary: Ingest OpenTelemetry logs
       description: >-
         Accepts OTLP/HTTP, up to 16 MiB. Each log record becomes a JSON entry, with its resource and scope. An oversized
-        record is rejected individually, or truncated if you pass invalid=keep.
+        record is truncated, or rejected individually if you pass invalid=refuse.
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/invalid"
@@ -284,6 +284,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/messagesFrom"
         - $ref: "#/components/parameters/messagesLimit"
+        - $ref: "#/components/parameters/messagesLevel"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
@@ -315,8 +316,10 @@ paths:
       parameters:
         - $ref: "#/components/parameters/messagesFrom"
         - $ref: "#/components/parameters/messagesLimit"
+        - $ref: "#/components/parameters/messagesLevel"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The end offset of this node's log
@@ -1202,7 +1205,8 @@ paths:
       summary: Trim the log
       description: >-
         Deletes all entries below an offset, on the primary before it responds and on the other nodes soon after. You get 409
-        unless the entries are committed and older than replicatedlog.keep. Any node forwards this request to the primary.
+        unless the entries are committed and older than replicatedlog.keep. Without force, you also get it for protected
+        entries, and for those that a consumer has not read. Any node forwards this request to the primary.
       requestBody:
         required: true
         content:
@@ -1382,7 +1386,7 @@ components:
       in: query
       description: >-
         keep: stores a broken event as text, and shortens an oversized one. The default is the node's
-        replicatedlog.ingest-invalid
+        replicatedlog.ingest-invalid, which is keep unless you set it
       schema: { type: string, enum: [refuse, keep] }
     timeout:
       name: timeout
@@ -1466,11 +1470,16 @@ components:
         of messages
       schema: { type: integer, format: int64, minimum: 1 }
       example: 100
+    messagesLevel:
+      name: level
+      in: query
+      description: As for /api/v1/entries, but the default is local
+      schema: { $ref: "#/components/schemas/level" }
     entriesLevel:
       name: level
       in: query
       description: >-
-        local: entries that this node holds; committed: entries that a majority holds, as far as this node knows;
+        local: entries that this node holds; committed, the default: entries that a majority holds, as far as this node knows;
         linearizable: all that were committed when the read came in (not for server-sent events)
       schema: { $ref: "#/components/schemas/level" }
     waitMs:
@@ -2117,7 +2126,7 @@ components:
           type: array
           items: { type: string }
           description: >-
-            Files on the primary that contain removed entries, which erasure does not touch. /api/v1/cluster lists them for
+            Files on the primary that contain entries that a failover or a repair removed. /api/v1/cluster lists them for
             each node
         erased:
           type: object
@@ -2629,7 +2638,13 @@ components:
           description: The offset of the first entry to keep
         dryRun:
           type: boolean
-          description: Only checks the trim, and says what it would delete
+          description: Only checks the trim, and says what it would delete. Needs no force
+        force:
+          type: boolean
+          description: Also deletes protected and unread entries, but none that are younger than replicatedlog.keep
+        archived:
+          type: boolean
+          description: States that an archive contains the entries, so that protected ones need no force
 
     Promotion:
       type: object
@@ -2685,7 +2700,11 @@ components:
         keptFiles:
           type: array
           items: { type: string }
-          description: Files with entries that were removed from the log. No erasure changes them; an operator deletes them
+          description: Files with entries that a failover or a repair removed from the log, for an operator
+        unerasedFiles:
+          type: array
+          items: { type: string }
+          description: Those of keptFiles that may still contain erased messages
         keptIn:
           type: string
           description: The directory that contains those files; absent if there are none

@@ -411,7 +411,10 @@ public final class ReplicatedLogNode {
                 pending,
                 new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
                 streams,
-                new UsedKeys.Place(keyIndex, new KeyLimits(bounds.idempotencyEntries(), bounds.idempotencyMs()), runtime.threads().disk()),
+                new UsedKeys.Place(
+                        keyIndex,
+                        new KeyLimits(bounds.idempotencyEntries(), bounds.idempotencyMs()),
+                        runtime.threads().disk()),
                 new PrimaryLog.Settings(config.url(), bounds.maxWaitingAppends(), bounds.maxStreams()),
                 runtime.clock());
     }

@@ -61,7 +61,8 @@ final class RocksDatabase {
      * @param bufferBytes of each write buffer, and half of the cache. A start after a crash reads up to twice this much again
      * @param isWritable if false, opening needs no space on the disk
      */
-    static RocksDatabase open(Path folder, long bufferBytes, boolean isNew, boolean isWritable) throws IOException, RocksDBException {
+    static RocksDatabase open(Path folder, long bufferBytes, boolean isNew, boolean isWritable)
+            throws IOException, RocksDBException {
         RocksLibrary.OF_PROCESS.load(folder);
         RocksDatabase database = new RocksDatabase(bufferBytes, isNew, isWritable);
         try {

@@ -231,7 +231,8 @@ public final class RocksStore implements SortedStore {
             throw failed(new IOException("the node is stopping"));
         }
         try {
-            RocksDatabase database = Files.exists(folder) ? RocksDatabase.open(folder, use.bufferBytes, false, isWritable) : create();
+            RocksDatabase database =
+                    Files.exists(folder) ? RocksDatabase.open(folder, use.bufferBytes, false, isWritable) : create();
             if (database.db().getLatestSequenceNumber() < written) {
                 database.close();
                 throw new DamagedStoreException("the files lack the last writes");

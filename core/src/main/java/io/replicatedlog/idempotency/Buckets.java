@@ -3,16 +3,16 @@ package io.replicatedlog.idempotency;
 import io.replicatedlog.streams.DamagedStoreException;
 import io.replicatedlog.streams.SortedStore;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
 import java.nio.LongBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.stream.Stream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Stream;
 
 /**
  * The buckets of the runs as values of a store. One value holds hundreds of keys, because a write for each key would cost more than a
@@ -56,7 +56,8 @@ final class Buckets {
     void cache(List<KeyRun> runs) {
         Map<Long, AtomicReferenceArray<long[]>> chosen = new HashMap<>();
         long buckets = 0;
-        for (KeyRun run : runs.stream().sorted(Comparator.comparingInt(KeyRun::bits)).toList()) {
+        for (KeyRun run :
+                runs.stream().sorted(Comparator.comparingInt(KeyRun::bits)).toList()) {
             buckets += run.buckets();
             if (buckets <= MAX_CACHED_BUCKETS) {
                 AtomicReferenceArray<long[]> known = filters.get(run.id());
@@ -131,12 +132,15 @@ final class Buckets {
 
     /** Adds the values of the buckets {@code [from, until)} to a write. The uses must belong to these buckets. */
     static void put(Map<String, byte[]> changes, KeyRun run, int from, int until, Collection<KeyUse> uses) {
-        List<List<KeyUse>> buckets = Stream.<List<KeyUse>>generate(ArrayList::new).limit(until - from).toList();
+        List<List<KeyUse>> buckets = Stream.<List<KeyUse>>generate(ArrayList::new)
+                .limit(until - from)
+                .toList();
         uses.forEach(use -> buckets.get(run.bucketOf(use.hash()) - from).add(use));
         for (int bucket = from; bucket < until; bucket++) {
             List<KeyUse> own = buckets.get(bucket - from);
             long[] filter = new long[1 + own.size() / KEYS_PER_WORD];
-            ByteBuffer out = ByteBuffer.allocate(Integer.BYTES + own.size() * USE_BYTES).putInt(own.size());
+            ByteBuffer out =
+                    ByteBuffer.allocate(Integer.BYTES + own.size() * USE_BYTES).putInt(own.size());
             for (KeyUse use : own) {
                 filter[wordOf(use.hash(), filter.length)] |= bitsOf(use.hash());
                 out.putLong(use.hash()).putLong(use.last()).putLong(use.atMs());

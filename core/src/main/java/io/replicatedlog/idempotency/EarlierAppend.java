@@ -49,7 +49,11 @@ public record EarlierAppend(long last, int count, long timestamp, boolean isSame
 
     /** An erased entry still has its stream. */
     private static boolean isSame(Entry entry, KeyedAppend again, int index) {
-        return entry.stream().equals(again.streams().isEmpty() ? "" : again.streams().get(index))
-                && (entry.kind() == Entry.Kind.ERASED || Arrays.equals(entry.message().getBytes(UTF_8), again.messages().get(index)));
+        return entry.stream()
+                        .equals(again.streams().isEmpty() ? "" : again.streams().get(index))
+                && (entry.kind() == Entry.Kind.ERASED
+                        || Arrays.equals(
+                                entry.message().getBytes(UTF_8),
+                                again.messages().get(index)));
     }
 }

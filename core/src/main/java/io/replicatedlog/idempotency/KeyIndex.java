@@ -248,7 +248,8 @@ final class KeyIndex {
             return hasWritten;
         } catch (StorageException e) {
             if (unwritable == null) {
-                LOG.warning(e.getMessage() + ". Up to " + limits.mostUnsaved() + " idempotency keys stay on the heap meanwhile");
+                LOG.warning(e.getMessage() + ". Up to " + limits.mostUnsaved()
+                        + " idempotency keys stay on the heap meanwhile");
             }
             unwritable = e;
             writes.failed();
@@ -297,7 +298,8 @@ final class KeyIndex {
     private void startOver(UUID logId) {
         if (isDamaged && !rebuilds.isOver()) {
             throw StorageException.failed(
-                    "The index of idempotency keys is built again after a pause", new IOException("it was damaged repeatedly"));
+                    "The index of idempotency keys is built again after a pause",
+                    new IOException("it was damaged repeatedly"));
         }
         forget();
         long newest = Math.max(log.start(), wanted() - limits.inMemory());
@@ -310,7 +312,8 @@ final class KeyIndex {
 
     private void damaged(DamagedStoreException damage) {
         if (!isDamaged) {
-            LOG.warning("The index of idempotency keys is damaged, and is built again from the log: " + damage.getMessage());
+            LOG.warning("The index of idempotency keys is damaged, and is built again from the log: "
+                    + damage.getMessage());
             rebuilds.failed();
         }
         isDamaged = true;

@@ -138,11 +138,18 @@ final class KeyRuns {
                 .filter(run -> run.bits() == bits && run.isWhole())
                 .limit(MERGED_RUNS)
                 .toList();
-        if (sources.size() < MERGED_RUNS || saved.runs().stream().anyMatch(run -> run.bits() == bits && run.from() > 0)) {
+        if (sources.size() < MERGED_RUNS
+                || saved.runs().stream().anyMatch(run -> run.bits() == bits && run.from() > 0)) {
             return Optional.empty();
         }
         long newestMs = sources.stream().mapToLong(KeyRun::newestMs).max().orElseThrow();
-        return Optional.of(new KeyRun(saved.nextId(), bits + MERGE_BITS, 0, 0, sources.get(MERGED_RUNS - 1).end(), newestMs));
+        return Optional.of(new KeyRun(
+                saved.nextId(),
+                bits + MERGE_BITS,
+                0,
+                0,
+                sources.get(MERGED_RUNS - 1).end(),
+                newestMs));
     }
 
     private void merge(KeyRun target) {

@@ -58,7 +58,8 @@ record SavedKeys(Mark mark, long knownFrom, long nextId, List<KeyRun> runs) {
             return Optional.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(bytes).position(1);
-        Mark mark = new Mark(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        Mark mark =
+                new Mark(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong(), in.getLong());
         long knownFrom = in.getLong();
         long nextId = in.getLong();
         List<KeyRun> runs = new ArrayList<>();

@@ -80,7 +80,8 @@ public final class UsedKeys {
      * @param found empty if the keys were unavailable
      * @param earlier the entries of the use that was found
      */
-    public record Lookup(KeyedAppend append, long hash, long turns, Optional<Found> found, Optional<EarlierAppend> earlier) {}
+    public record Lookup(
+            KeyedAppend append, long hash, long turns, Optional<Found> found, Optional<EarlierAppend> earlier) {}
 
     /**
      * Where the index is kept.
@@ -127,18 +128,15 @@ public final class UsedKeys {
         } catch (StorageException e) {
             LOG.log(
                     !isClosed && warnings.tryAttempt() ? WARNING : FINE,
-                    () -> "The index of idempotency keys is not up to date, so a primary may reject appends with a key: " + e.getMessage());
+                    () ->
+                            "The index of idempotency keys is not up to date, so a primary may reject appends with a key: "
+                                    + e.getMessage());
         }
     }
 
     /** Returns whether the index cannot be saved or read, or waits to be built again. Does not wait. */
     public boolean isIndexFailing() {
         return index.isFailing();
-    }
-
-    /** The number of committed entries that the index lacks, as far as it knows. Does not wait. */
-    public long lag() {
-        return Math.max(0, index.wanted() - Math.max(log.start(), index.end()));
     }
 
     /** Closes the store. The next start reads the keys that were not saved from the log. */
@@ -216,7 +214,9 @@ public final class UsedKeys {
         KeyUse own = appended.get(lookup.hash());
         return lookup.turns() != turns
                 || lookup.found()
-                        .filter(found -> found.end() < from || own != null && (found.use() == null || found.use().last() < own.last()))
+                        .filter(found -> found.end() < from
+                                || own != null
+                                        && (found.use() == null || found.use().last() < own.last()))
                         .isPresent();
     }
 
@@ -230,9 +230,11 @@ public final class UsedKeys {
     public Optional<EarlierAppend> decide(Lookup lookup) {
         Found found = lookup.found()
                 .orElseThrow(() -> new RequestRefusedException(
-                        Reason.READ_ONLY, "The primary is still reading the used Idempotency-Keys; try again in a moment"));
+                        Reason.READ_ONLY,
+                        "The primary is still reading the used Idempotency-Keys; try again in a moment"));
         if (lookup.earlier().isEmpty()) {
-            long knownFrom = Math.max(found.knownFrom(), found.use() == null ? 0 : found.use().last() + 1);
+            long knownFrom = Math.max(
+                    found.knownFrom(), found.use() == null ? 0 : found.use().last() + 1);
             lookup.append().since().ifPresent(since -> requireAllKnown(since, knownFrom));
             requireRoom();
             return Optional.empty();
@@ -241,7 +243,8 @@ public final class UsedKeys {
         if (!earlier.isSame()) {
             throw new RequestRefusedException(
                     Reason.KEY_REUSED,
-                    "This Idempotency-Key was used for " + earlier.count() + " other " + (earlier.count() == 1 ? "message" : "messages")
+                    "This Idempotency-Key was used for " + earlier.count() + " other "
+                            + (earlier.count() == 1 ? "message" : "messages")
                             + " from offset " + (earlier.last() - earlier.count() + 1)
                             + " on; use a new key for each append, and the same body when you repeat one");
         }
@@ -254,8 +257,9 @@ public final class UsedKeys {
         if (first < knownFrom) {
             throw new RequestRefusedException(
                     Reason.KEY_FORGOTTEN,
-                    "Unknown Idempotency-Key; only keys of appends from offset " + knownFrom + " on are remembered: read the log from offset "
-                            + first + " on. If the message is missing, send it again with the end of what you have read as Idempotency-Since");
+                    "Unknown Idempotency-Key; only keys of appends from offset " + knownFrom
+                            + " on are remembered: read the log from offset " + first
+                            + " on. If the message is missing, send it again with the end of what you have read as Idempotency-Since");
         }
     }
 
@@ -265,7 +269,8 @@ public final class UsedKeys {
         }
         if (appended.size() >= limits.mostUnsaved()) {
             throw new RequestRefusedException(
-                    Reason.TOO_MANY_WAITING, appended.size() + " Idempotency-Keys wait to be committed or indexed; try again later");
+                    Reason.TOO_MANY_WAITING,
+                    appended.size() + " Idempotency-Keys wait to be committed or indexed; try again later");
         }
     }
 

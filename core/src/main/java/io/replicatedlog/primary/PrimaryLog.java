@@ -1,9 +1,9 @@
 package io.replicatedlog.primary;
-import io.replicatedlog.idempotency.EarlierAppend;
-import io.replicatedlog.idempotency.UsedKeys;
 
 import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.idempotency.EarlierAppend;
 import io.replicatedlog.idempotency.KeyedAppend;
+import io.replicatedlog.idempotency.UsedKeys;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
@@ -168,7 +168,11 @@ public final class PrimaryLog {
         StreamTails.Lookup streams = tails.lookUp(append.streams());
         Optional<UsedKeys.Lookup> key = append.key().isEmpty()
                 ? Optional.empty()
-                : Optional.of(keys.lookUp(new KeyedAppend(append.key(), append.since(), append.messages(), append.streams().names())));
+                : Optional.of(keys.lookUp(new KeyedAppend(
+                        append.key(),
+                        append.since(),
+                        append.messages(),
+                        append.streams().names())));
         synchronized (this) {
             if (!tails.isOutdated(streams) && key.filter(keys::isOutdated).isEmpty()) {
                 return accept(append, streams, key, deadlineMs, only);
@@ -178,7 +182,12 @@ public final class PrimaryLog {
     }
 
     /** The steps of an append. Called under the monitor, so a condition still holds when the entries are written. */
-    private Append.Accepted accept(Append append, StreamTails.Lookup streams, Optional<UsedKeys.Lookup> key, long deadlineMs, Optional<Epoch> only) {
+    private Append.Accepted accept(
+            Append append,
+            StreamTails.Lookup streams,
+            Optional<UsedKeys.Lookup> key,
+            long deadlineMs,
+            Optional<Epoch> only) {
         // Check that this node accepts the append.
         requireAccepting(append, only);
         Epoch epoch = current.id();
@@ -284,11 +293,6 @@ public final class PrimaryLog {
     /** Returns whether the index of idempotency keys cannot be saved or read. Does not wait. */
     public boolean isKeyIndexFailing() {
         return keys.isIndexFailing();
-    }
-
-    /** As {@link UsedKeys#lag}. */
-    public long unindexedKeys() {
-        return keys.lag();
     }
 
     // --- Replication

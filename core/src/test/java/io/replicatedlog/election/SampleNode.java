@@ -1,6 +1,4 @@
 package io.replicatedlog.election;
-import io.replicatedlog.streams.MemoryStore;
-import io.replicatedlog.idempotency.UsedKeys;
 
 import static io.replicatedlog.election.SampleMembers.LOG;
 import static io.replicatedlog.election.SampleMembers.member;
@@ -14,6 +12,7 @@ import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
 import io.replicatedlog.idempotency.KeyLimits;
+import io.replicatedlog.idempotency.UsedKeys;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
@@ -43,6 +42,7 @@ import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.storage.RecoveryPermission;
+import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.ManualTime;
@@ -125,7 +125,9 @@ final class SampleNode {
                 pending,
                 new PendingReads(100, Runnable::run),
                 SampleStreams.of(log, committed),
-                new UsedKeys.Place(new MemoryStore(), new KeyLimits(100, 100_000), Runnable::run), new PrimaryLog.Settings(self.url(), 100, SampleStreams.MOST), time);
+                new UsedKeys.Place(new MemoryStore(), new KeyLimits(100, 100_000), Runnable::run),
+                new PrimaryLog.Settings(self.url(), 100, SampleStreams.MOST),
+                time);
         replica = new Replica(
                 log,
                 identity,

@@ -1,6 +1,4 @@
 package io.replicatedlog.idempotency;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
 
 import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static io.replicatedlog.primary.SamplePrimary.NODE;
@@ -12,9 +10,11 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.SamplePrimary;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lifetime of a key with right and wrong wall clocks. */
@@ -24,9 +24,8 @@ class KeyAgeTest {
     private static final long DAY_MS = 24 * HOUR_MS;
 
     private final Log log = new InMemoryLog(1_000_000);
-    private final SamplePrimary node = new SamplePrimary(
-                    log, IdentityStore.inMemory(NODE), new KeyLimits(2, HOUR_MS))
-            .establish(FIRST);
+    private final SamplePrimary node =
+            new SamplePrimary(log, IdentityStore.inMemory(NODE), new KeyLimits(2, HOUR_MS)).establish(FIRST);
 
     @Test
     void shouldKeepKeysWhileTheWallClockStaysAheadOrGoesBack() {
@@ -178,9 +177,9 @@ class KeyAgeTest {
         next.time.setWallClock(next.time.wallClockMs() + (changeMs == 0 ? 1 : -1));
         append(next, "later");
 
-        assertThat(List.of(log.read(1, 1, 1).timestampAt(1), log.read(2, 1, 1).timestampAt(2))).containsOnly(last + changeMs);
+        assertThat(List.of(log.read(1, 1, 1).timestampAt(1), log.read(2, 1, 1).timestampAt(2)))
+                .containsOnly(last + changeMs);
     }
-
 
     private long timestamp(String key) {
         return node.primary

@@ -1,5 +1,4 @@
 package io.replicatedlog.idempotency;
-import io.replicatedlog.time.ManualTime;
 
 import static io.replicatedlog.primary.SamplePrimary.LOG_ID;
 import static io.replicatedlog.primary.SamplePrimary.NODE;
@@ -13,6 +12,7 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.streams.FaultyStore;
+import io.replicatedlog.time.ManualTime;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -71,7 +71,9 @@ class KeyModelTest {
             append("key" + i, true);
             node.primary.followKeys();
         }
-        assertThat(SavedKeys.decode(store.get("s")).orElseThrow().runs()).as("2,000 is 133100 in base 4").hasSize(8);
+        assertThat(SavedKeys.decode(store.get("s")).orElseThrow().runs())
+                .as("2,000 is 133100 in base 4")
+                .hasSize(8);
 
         node.time.advance(AGE_MS + 1);
         node.primary.followKeys();
@@ -99,7 +101,8 @@ class KeyModelTest {
     private void restart(int inMemory) {
         ManualTime time = new ManualTime();
         time.setWallClock(node == null ? time.wallClockMs() : node.time.wallClockMs());
-        node = new SamplePrimary(log, identity, new UsedKeys.Place(store, new KeyLimits(inMemory, AGE_MS), Runnable::run), 10, time);
+        node = new SamplePrimary(
+                log, identity, new UsedKeys.Place(store, new KeyLimits(inMemory, AGE_MS), Runnable::run), 10, time);
         epoch = new Epoch(LOG_ID, epoch.number() + 1);
         node.establish(epoch);
     }
@@ -112,7 +115,9 @@ class KeyModelTest {
     private void append(String key, boolean commits) {
         long expected = offsets.computeIfAbsent(key, any -> log.end());
 
-        assertThat(node.append(keyed(key, 1, "message")).join().offset()).as(key).isEqualTo(expected);
+        assertThat(node.append(keyed(key, 1, "message")).join().offset())
+                .as(key)
+                .isEqualTo(expected);
         if (commits) {
             node.acknowledge(1, epoch, log.end());
         }

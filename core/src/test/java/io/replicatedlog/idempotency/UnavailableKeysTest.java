@@ -1,5 +1,4 @@
 package io.replicatedlog.idempotency;
-import io.replicatedlog.streams.FaultyStore;
 
 import static io.replicatedlog.primary.SamplePrimary.LOG_ID;
 import static io.replicatedlog.primary.SamplePrimary.MEMBERS;
@@ -23,6 +22,7 @@ import io.replicatedlog.primary.SampleNodes;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import io.replicatedlog.streams.FaultyStore;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.ManualTime;
 import java.lang.reflect.InvocationTargetException;
@@ -51,7 +51,9 @@ class UnavailableKeysTest {
             SampleNodes.pending(3, committed),
             new PendingReads(1, Runnable::run),
             SampleStreams.of(new InMemoryLog(1), committed),
-            new UsedKeys.Place(store, new KeyLimits(100, 1_000_000), background), new PrimaryLog.Settings(URL, 10, SampleStreams.MOST), time);
+            new UsedKeys.Place(store, new KeyLimits(100, 1_000_000), background),
+            new PrimaryLog.Settings(URL, 10, SampleStreams.MOST),
+            time);
 
     /** The log with hooks: a test runs the actions of another thread before the next read. */
     private Log interrupted() {
@@ -168,7 +170,8 @@ class UnavailableKeysTest {
             append("uncommitted" + i);
         }
 
-        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> append("new")).reason())
+        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> append("new"))
+                        .reason())
                 .isEqualTo(Reason.TOO_MANY_WAITING);
         assertThat(append("uncommitted0")).isZero();
         committed.raise(most);

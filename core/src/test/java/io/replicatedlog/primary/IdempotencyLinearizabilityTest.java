@@ -1,10 +1,9 @@
 package io.replicatedlog.primary;
-import io.replicatedlog.streams.MemoryStore;
-import io.replicatedlog.idempotency.UsedKeys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.idempotency.KeyLimits;
+import io.replicatedlog.idempotency.UsedKeys;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Members;
@@ -12,6 +11,7 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.ManualTime;
 import java.net.URI;
@@ -52,7 +52,9 @@ public class IdempotencyLinearizabilityTest {
             SampleNodes.pending(1),
             new PendingReads(0, Runnable::run),
             SampleStreams.of(log, new CommittedOffset(0)),
-            new UsedKeys.Place(new MemoryStore(), new KeyLimits(1, 1_000), reading::set), new PrimaryLog.Settings(URL, 10, SampleStreams.MOST), new ManualTime());
+            new UsedKeys.Place(new MemoryStore(), new KeyLimits(1, 1_000), reading::set),
+            new PrimaryLog.Settings(URL, 10, SampleStreams.MOST),
+            new ManualTime());
 
     public IdempotencyLinearizabilityTest() {
         log.append(1, 0, "key1".getBytes(UTF_8), List.of("message1".getBytes(UTF_8)));

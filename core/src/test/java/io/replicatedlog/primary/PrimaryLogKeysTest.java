@@ -68,7 +68,9 @@ class PrimaryLogKeysTest {
         node.time.advance(1_000);
         assertThat(node.append(keyed("k", 1, "a")).join().offset()).isZero();
         node.time.advance(1);
-        assertThat(node.append(keyed("k", 1, "a")).join().offset()).as("too old").isEqualTo(41);
+        assertThat(node.append(keyed("k", 1, "a")).join().offset())
+                .as("too old")
+                .isEqualTo(41);
         fill(40);
         assertThat(node.append(keyed("k", 1, "a")).join().offset()).isEqualTo(41);
     }
@@ -103,9 +105,9 @@ class PrimaryLogKeysTest {
 
         assertThat(node.append(keyed("whole", 1, "a", "b", "c", "d")).join().offset())
                 .isEqualTo(9);
-        assertThatThrownBy(() -> node.append(keyed("long", 1, "c", "d", "e", "f"))).hasMessageContaining("6 other messages from offset 0");
+        assertThatThrownBy(() -> node.append(keyed("long", 1, "c", "d", "e", "f")))
+                .hasMessageContaining("6 other messages from offset 0");
     }
-
 
     /** An established epoch commits all entries that it started with, so their keys count like any other. */
     @Test
@@ -171,7 +173,8 @@ class PrimaryLogKeysTest {
         assertThat(node.append(repeated(keyed("unknown", 1, "a"), 12)).join().offset())
                 .as("all keys behind the forgotten ones are known")
                 .isEqualTo(12);
-        assertThat(node.append(repeated(keyed("unknown", 1, "a"), 12)).join().offset()).isEqualTo(12);
+        assertThat(node.append(repeated(keyed("unknown", 1, "a"), 12)).join().offset())
+                .isEqualTo(12);
     }
 
     /** Messages without a key leave no key to forget. */
@@ -205,7 +208,8 @@ class PrimaryLogKeysTest {
         assertThat(next.append(repeated(keyed("other6", 1, "a"), 1)).join().offset())
                 .as("a known key counts although others were forgotten")
                 .isEqualTo(6);
-        assertThat(next.append(repeated(keyed("new", 1, "a"), 6)).join().offset()).isEqualTo(12);
+        assertThat(next.append(repeated(keyed("new", 1, "a"), 6)).join().offset())
+                .isEqualTo(12);
     }
 
     @Test
@@ -248,8 +252,7 @@ class PrimaryLogKeysTest {
         log.trim(1);
         assertForgotten(repeated(keyed("k", 1, "a"), 6));
         assertForgotten(repeated(keyed("k", 1, "a"), 8));
-        assertThat(node.append(repeated(keyed("k", 1, "a"), 7)).join().offset())
-                .isEqualTo(7);
+        assertThat(node.append(repeated(keyed("k", 1, "a"), 7)).join().offset()).isEqualTo(7);
     }
 
     private void assertForgotten(Append repeated) {

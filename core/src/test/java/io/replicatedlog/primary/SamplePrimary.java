@@ -1,6 +1,4 @@
 package io.replicatedlog.primary;
-import io.replicatedlog.streams.MemoryStore;
-import io.replicatedlog.idempotency.UsedKeys;
 
 import static io.replicatedlog.primary.SampleNodes.nodeId;
 import static io.replicatedlog.primary.SampleNodes.secondary;
@@ -8,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.idempotency.KeyLimits;
+import io.replicatedlog.idempotency.UsedKeys;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
@@ -18,6 +17,7 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.ManualTime;
@@ -91,7 +91,9 @@ public final class SamplePrimary {
                 pending,
                 new PendingReads(MAX_READS, answers),
                 SampleStreams.of(log, committed),
-                keys, new PrimaryLog.Settings(URL, maxWaiting, SampleStreams.MOST), time);
+                keys,
+                new PrimaryLog.Settings(URL, maxWaiting, SampleStreams.MOST),
+                time);
     }
 
     /**
@@ -128,7 +130,12 @@ public final class SamplePrimary {
     public SamplePrimary another(long aheadMs) {
         ManualTime own = new ManualTime();
         own.setWallClock(time.wallClockMs() + aheadMs);
-        return new SamplePrimary(log, IdentityStore.inMemory(new UUID(8, 2)), new UsedKeys.Place(new MemoryStore(), limits, Runnable::run), MAX_WAITING, own);
+        return new SamplePrimary(
+                log,
+                IdentityStore.inMemory(new UUID(8, 2)),
+                new UsedKeys.Place(new MemoryStore(), limits, Runnable::run),
+                MAX_WAITING,
+                own);
     }
 
     /** Starts an epoch that needs no followers, and establishes it. */

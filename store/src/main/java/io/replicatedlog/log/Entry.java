@@ -1,9 +1,9 @@
 package io.replicatedlog.log;
-import java.nio.ByteBuffer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.syntax.Erasure;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -85,12 +85,18 @@ public record Entry(
 
     /** The key of an erased entry, by which a repeated append is still recognized. No client's key has its first character. */
     public static String fingerprint(String key) {
-        return key.isEmpty() || isFingerprint(key) ? key : FINGERPRINT + Base64.getEncoder().encodeToString(digest(key));
+        return key.isEmpty() || isFingerprint(key)
+                ? key
+                : FINGERPRINT + Base64.getEncoder().encodeToString(digest(key));
     }
 
     /** A hash that a key shares with its fingerprint. */
     public static long keyHash(String key) {
-        return ByteBuffer.wrap(isFingerprint(key) ? Base64.getDecoder().decode(key.substring(FINGERPRINT.length())) : digest(key)).getLong();
+        return ByteBuffer.wrap(
+                        isFingerprint(key)
+                                ? Base64.getDecoder().decode(key.substring(FINGERPRINT.length()))
+                                : digest(key))
+                .getLong();
     }
 
     private static byte[] digest(String key) {

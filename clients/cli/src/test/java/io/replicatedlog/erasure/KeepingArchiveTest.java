@@ -48,8 +48,8 @@ class KeepingArchiveTest extends LoneNode {
         assertThat(run(0, "backup @archive/")).hasLineCount(1);
         assertThat(run(0, "copy @archive @copy")).endsWith("copy keeps its entries for 7 years\n");
 
-        assertThat(run(1, "prune @copy --keep 7m"))
-                .contains("for 7 years, and --keep 7m means 7 minutes; nothing was deleted");
+        assertThat(run(1, "prune @copy --keep 7d"))
+                .contains("for 7 years, and --keep 7d means 7 days; nothing was deleted");
         assertThat(run(0, "prune @copy --keep 2557d")).startsWith("Deleted 1 part");
 
         assertThat(run(0, "check @copy")).contains("from offset 1 to").endsWith("for 7 years\n");

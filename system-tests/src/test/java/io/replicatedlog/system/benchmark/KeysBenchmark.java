@@ -1,7 +1,7 @@
 package io.replicatedlog.system.benchmark;
 
-import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
+import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,17 +40,21 @@ class KeysBenchmark {
                 rate(cluster, 2, WARM_UP_S / 3, LINES);
             }
             for (int round = 0; round < ROUNDS; round++) {
-                both.forEach((name, cluster) -> note("single appends a second, " + name, rate(cluster, 64, ROUND_S, 0)));
+                both.forEach(
+                        (name, cluster) -> note("single appends a second, " + name, rate(cluster, 64, ROUND_S, 0)));
             }
             for (int round = 0; round < ROUNDS; round++) {
-                both.forEach((name, cluster) -> note("batched appends a second, " + name, rate(cluster, 8, ROUND_S, LINES)));
+                both.forEach(
+                        (name, cluster) -> note("batched appends a second, " + name, rate(cluster, 8, ROUND_S, LINES)));
             }
             while (present.client(present.leader()).end() < first + KEYS) {
                 note("batched appends a second up to the last key, this one", rate(present, 8, 5, LINES));
             }
             for (int round = 0; round < 3; round++) {
                 both.forEach((name, cluster) -> note("ms from a kill to a keyed append, " + name, failOver(cluster)));
-                assertThat(append(present, present.leader(), "first").offset()).as("after a failover").isEqualTo(first);
+                assertThat(append(present, present.leader(), "first").offset())
+                        .as("after a failover")
+                        .isEqualTo(first);
             }
             note("ms from the start to a retry, after a restart", restart(present, false, first));
             note("ms from the start to a retry, without the index", restart(present, true, first));
@@ -82,7 +86,8 @@ class KeysBenchmark {
     private static long restart(ShippedCluster cluster, boolean losesIndex, long first) {
         IntStream.range(0, Contender.NODES).forEach(cluster::kill);
         if (losesIndex) {
-            IntStream.range(0, Contender.NODES).forEach(node -> Command.run("rm", "-r", cluster.data(node) + "/key-index"));
+            IntStream.range(0, Contender.NODES)
+                    .forEach(node -> Command.run("rm", "-r", cluster.data(node) + "/key-index"));
         }
         long startNs = System.nanoTime();
         IntStream.range(0, Contender.NODES).forEach(cluster::launch);
@@ -93,7 +98,8 @@ class KeysBenchmark {
     }
 
     private static void awaitAll(ShippedCluster cluster) {
-        await().atMost(Duration.ofMinutes(3)).until(() -> IntStream.range(0, Contender.NODES).allMatch(cluster::stores));
+        await().atMost(Duration.ofMinutes(3))
+                .until(() -> IntStream.range(0, Contender.NODES).allMatch(cluster::stores));
     }
 
     /** Retries until the append is acknowledged. */

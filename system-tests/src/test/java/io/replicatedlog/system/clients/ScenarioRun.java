@@ -185,7 +185,7 @@ final class ScenarioRun {
         switch (words.get(1)) {
             case "trim" -> {
                 long start = Long.parseLong(words.get(2));
-                cluster.primary().client().post("/api/v1/trim", "{\"before\":" + start + "}");
+                cluster.primary().client().post("/api/v1/trim", "{\"force\":true,\"before\":" + start + "}");
                 await().until(() -> cluster.secondary(1)
                                 .client()
                                 .get("/api/v1/cluster")

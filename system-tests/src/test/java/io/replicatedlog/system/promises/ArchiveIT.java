@@ -94,7 +94,7 @@ class ArchiveIT {
 
         assertThat(run("", "read audit-* --backup fetched " + day))
                 .isEqualTo("login\nErased entries of audit-* are left out\n");
-        assertThat(run("", "audit verify evidence --backup fetched")).contains("entries match");
+        assertThat(run("", "audit verify evidence --keep 0s --backup fetched")).contains("entries match");
         try (LibertyNode restored = LibertyCluster.node("archive", "restored", Map.of())) {
             run("", "restore fetched " + restored.data());
             restored.launch().awaitReady();
@@ -146,7 +146,7 @@ class ArchiveIT {
         assertThat(Metrics.of(secondary.admin()).value("replicatedlog_last_backup_timestamp_seconds"))
                 .isGreaterThan(Instant.now().minusSeconds(300).getEpochSecond());
         append("events", "lost");
-        run(ADMIN, "trim " + primary.admin().end());
+        run(ADMIN, "trim --force " + primary.admin().end());
         append("events", "third");
 
         assertThat(as(BACKUP, "backup archive").output(1)).contains("The log has trimmed", "--accept-gap");
@@ -167,7 +167,7 @@ class ArchiveIT {
         run(ADMIN, "audit init evidence --key key");
         run(ADMIN, "audit seal evidence --key key");
         run(BACKUP, "backup archive/");
-        run(ADMIN, "trim " + primary.admin().end());
+        run(ADMIN, "trim --force " + primary.admin().end());
 
         assertThat(as(ADMIN, "erase customer-1").output(1)).contains("add --trimmed");
         assertThat(as(ADMIN, "erase --offset " + copy).output(1)).contains("add --trimmed");
@@ -184,7 +184,7 @@ class ArchiveIT {
                         .in(folder)
                         .output())
                 .isEqualTo("kept\n");
-        assertThat(run("", "audit verify evidence --backup clean")).contains("2 of them erased");
+        assertThat(run("", "audit verify evidence --keep 0s --backup clean")).contains("2 of them erased");
     }
 
     /** @return the time of the entry */

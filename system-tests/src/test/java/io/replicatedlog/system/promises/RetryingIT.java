@@ -68,7 +68,9 @@ class RetryingIT extends SharedCluster.HealedBeforeEach {
         long end = primary.end();
         assertThat(append("pushed-out", "{\"message\":\"once\"}").offset()).isEqualTo(offset);
 
-        assertThat(primary.post("/api/v1/trim", "{\"before\":" + (offset + 1) + "}").status()).isEqualTo(200);
+        assertThat(primary.post("/api/v1/trim", "{\"before\":" + (offset + 1) + "}")
+                        .status())
+                .isEqualTo(200);
 
         for (LogClient node : List.of(primary, cluster.secondary(1).client())) {
             Answer again = node.send(repeated(node, "pushed-out", Long.toString(known)));
