@@ -63,7 +63,7 @@
   <include location="${server.config.dir}/telemetry-${env.TELEMETRY}.xml" optional="true"/>
   <include location="${server.config.dir}/cors-${env.CORS}.xml" optional="true"/>
 
-  <!-- Numbers of the server and the Java process; MetricsAccess decides who sees names. Counting every request and every
+  <!-- Numbers of the server and the Java process; PlatformFilters decides who sees names. Counting every request and every
        session would cost time, and the application counts its own. -->
   <mpMetrics authentication="false"/>
   <monitor filter="JVM"/>

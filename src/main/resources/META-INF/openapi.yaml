@@ -307,6 +307,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
     head:
@@ -504,6 +505,7 @@ paths:
           example: 17
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The entry
@@ -518,6 +520,7 @@ paths:
         "404": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -559,6 +562,7 @@ paths:
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -782,6 +786,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -814,6 +819,7 @@ paths:
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
         "404": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
     delete:
@@ -1033,6 +1039,7 @@ paths:
         "408": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 

@@ -29,7 +29,7 @@ class ArchitectureTest {
                 channel: peers threads
                 access: configuration rules
                 health: rules
-                metrics: access channel rules threads tls
+                metrics: access channel http rules threads tls
                 wiring: channel configuration metrics peers rocks rules threads tls
                 api: access channel configuration dns http metrics peers process rules threads tls wiring
                 lifecycle: access api configuration dns http process threads tls wiring

@@ -10,6 +10,7 @@ import io.replicatedlog.erasure.Expiry;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.heartbeat.NodeIds;
+import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.heartbeat.QuorumWatch;
 import io.replicatedlog.idempotency.KeyLimits;
 import io.replicatedlog.idempotency.UsedKeys;
@@ -20,6 +21,7 @@ import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
+import io.replicatedlog.primary.Backlog;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.primary.PendingAppends;
@@ -98,6 +100,7 @@ public final class ReplicatedLogNode {
     private final NodeIds ids;
     private final Replication replication;
     private final AppendIntake intake;
+    private final Backlog backlog;
     private final Leadership leadership;
     private final MemberReadiness readiness;
     private final LinearizableReads linearizableReads;
@@ -270,6 +273,11 @@ public final class ReplicatedLogNode {
                 runtime.scheduler(),
                 heartbeat -> replication().onHeartbeat(heartbeat));
         replication = newReplication(connections);
+        backlog = new Backlog(
+                primaryLog,
+                () -> 1 + replication.followers() >= Quorum.majority(pending.nodes()),
+                runtime.scheduler(),
+                runtime.clock());
         AppendDeadlines deadlines = new AppendDeadlines(pending, runtime.scheduler(), runtime.clock());
         Confirmations confirmations = new Confirmations(
                 primaryLog,
@@ -582,9 +590,10 @@ public final class ReplicatedLogNode {
         leadership.onEstablished(currentEpoch);
     }
 
-    /** Wakes readers if there may be more to read. */
+    /** Wakes readers if there may be more to read, and appends if there may be room for them. */
     private void moved() {
         readers.moved();
+        backlog.moved();
     }
 
     /** Ends the waits of all readers, now and from now on. */
@@ -613,6 +622,11 @@ public final class ReplicatedLogNode {
     /** The log as the primary extends it. */
     public PrimaryLog primaryLog() {
         return primaryLog;
+    }
+
+    /** Admits requests to the primary's log. */
+    public Backlog backlog() {
+        return backlog;
     }
 
     /** The appends that wait for other nodes. */

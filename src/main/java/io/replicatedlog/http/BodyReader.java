@@ -1,7 +1,6 @@
 package io.replicatedlog.http;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.BodyHeap;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,8 +53,9 @@ public final class BodyReader {
     private static final int TINY_BYTES = 16 * 1024;
 
     private final int maxBytes;
-    private final int heapBytes;
-    private final Semaphore heap;
+    private final long heapBytes;
+    private final HeapBudget heap;
+    private final ProblemType whenFull;
     private final Semaphore parsers;
     private final int patienceMs;
     private final LongSupplier nanoTime;
@@ -77,14 +77,17 @@ public final class BodyReader {
 
     /**
      * @param maxBytes of one body
-     * @param heapBytes for all bodies that are being read and parsed; at least enough to read one body
+     * @param heap for all bodies that are being read and parsed
+     * @param whenFull the type of a rejection for lack of heap
      * @param parsers how many bodies are parsed at the same time
      * @param patienceMs how long a body waits for heap to be parsed; other bodies release theirs soon
      */
-    public BodyReader(int maxBytes, long heapBytes, int parsers, int patienceMs, LongSupplier nanoTime) {
+    public BodyReader(
+            int maxBytes, HeapBudget heap, ProblemType whenFull, int parsers, int patienceMs, LongSupplier nanoTime) {
         this.maxBytes = maxBytes;
-        this.heapBytes = (int) Math.min(Math.max(heapBytes, maxBytes + 1L), Integer.MAX_VALUE);
-        this.heap = new Semaphore(this.heapBytes);
+        this.heapBytes = Math.max(heap.bytes(), maxBytes + 1L);
+        this.heap = heap;
+        this.whenFull = whenFull;
         this.parsers = new Semaphore(parsers);
         this.patienceMs = patienceMs;
         this.nanoTime = nanoTime;
@@ -111,41 +114,36 @@ public final class BodyReader {
 
     /** @param limitBytes of this body */
     <T> T read(InputStream body, int limitBytes, Cost cost, Function<byte[], T> parse) throws IOException {
-        int[] held = {0};
-        try {
+        try (HeapBudget.Lease held = heap.lease("bodies")) {
             return parse(readAll(body, limitBytes, held), cost, parse);
         } catch (SocketTimeoutException e) {
             throw tooSlow();
-        } finally {
-            heap.release(held[0]);
         }
     }
 
     /** Heap for what is made of a body, from the same limit. One thread at a time uses it. */
     public final class Lease {
-        private final int[] held = {0};
+        private final HeapBudget.Lease held = heap.lease("events");
 
         /**
          * @param bodyBytes the length of the body, which has its own part of the limit meanwhile
          * @throws BadRequestProblem if that much is not free, or never will be
          */
         public void add(long bytes, int bodyBytes) {
-            if (held[0] + bytes + bodyBytes + Math.min(bodyBytes, MAX_BUFFER_BYTES) > heapBytes) {
+            if (held.bytes() + bytes + bodyBytes + Math.min(bodyBytes, MAX_BUFFER_BYTES) > heapBytes) {
                 throw new BadRequestProblem(
                         ProblemType.TOO_LARGE,
                         "This body needs more heap than this node reserves for bodies; split it");
             }
-            hold((int) bytes, 0, held);
+            hold(held, held.bytes() + bytes, 0);
         }
 
         public void release() {
-            heap.release(held[0]);
-            held[0] = 0;
+            held.close();
         }
     }
 
-    /** @param held counts the bytes of heap that the caller must release */
-    private byte[] readAll(InputStream body, int limitBytes, int[] held) throws IOException {
+    private byte[] readAll(InputStream body, int limitBytes, HeapBudget.Lease held) throws IOException {
         long startNs = nanoTime.getAsLong();
         List<byte[]> full = new ArrayList<>();
         byte[] buffer = {};
@@ -157,7 +155,7 @@ public final class BodyReader {
                 int next = Math.min(Math.max(FIRST_BYTES, length), MAX_BUFFER_BYTES);
                 next = Math.min(next, limitBytes + 1 - length);
                 if (length + next > TINY_BYTES) {
-                    hold(length + next - held[0], 0, held);
+                    hold(held, length + next, 0);
                 }
                 buffer = new byte[next];
                 filled = 0;
@@ -177,20 +175,9 @@ public final class BodyReader {
         }
     }
 
-    private void hold(int bytes, int waitMs, int[] held) {
-        if (!acquire(bytes, waitMs)) {
-            throw new BadRequestProblem(
-                    ProblemType.OVERLOADED, "This node has no free memory for request bodies; retry later");
-        }
-        held[0] += bytes;
-    }
-
-    private boolean acquire(int bytes, int waitMs) {
-        try {
-            return heap.tryAcquire(bytes) || waitMs > 0 && heap.tryAcquire(bytes, waitMs, MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
+    private void hold(HeapBudget.Lease held, long bytes, int waitMs) {
+        if (!held.resize(bytes) && (waitMs == 0 || !held.resize(bytes, waitMs))) {
+            throw new BadRequestProblem(whenFull, "This node has no free memory for request bodies; retry later");
         }
     }
 
@@ -224,12 +211,8 @@ public final class BodyReader {
      * Reserves the upper bound instead of the exact need, while half of the heap stays free. Computing the exact need
      * looks at each byte, which takes a quarter of the time of a bulk append.
      */
-    private boolean holdMost(long bytes, int[] held) {
-        if (heap.availablePermits() - bytes < heapBytes / 2 || !acquire((int) bytes, 0)) {
-            return false;
-        }
-        held[0] = (int) bytes;
-        return true;
+    private boolean holdMost(long bytes, HeapBudget.Lease held) {
+        return heap.held() + bytes <= heapBytes / 2 && held.resize(bytes);
     }
 
     private <T> T parse(byte[] body, Cost cost, Function<byte[], T> parse) {
@@ -237,8 +220,7 @@ public final class BodyReader {
             return parse.apply(body); // does not wait for the parsers of large bodies
         }
         parsers.acquireUninterruptibly();
-        int[] held = {0};
-        try {
+        try (HeapBudget.Lease held = heap.lease("parsers")) { // another owner, so that waiting bodies leave it room
             if (body.length > SMALL_BYTES && !holdMost(cost.most().applyAsLong(body.length), held)) {
                 long needed = cost.exact().applyAsLong(body);
                 if (needed + body.length > heapBytes) {
@@ -247,11 +229,10 @@ public final class BodyReader {
                             "This body of " + body.length + " bytes needs " + needed
                                     + " bytes of heap, more than this node reserves for bodies; split it");
                 }
-                hold((int) needed, patienceMs, held);
+                hold(held, needed, patienceMs);
             }
             return parse.apply(body);
         } finally {
-            heap.release(held[0]);
             parsers.release();
         }
     }

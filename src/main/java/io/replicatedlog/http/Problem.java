@@ -114,7 +114,7 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     public void writeTo(HttpServletResponse response) throws IOException {
         response.setStatus(status);
-        response.setContentType(MEDIA_TYPE);
+        headers().forEach(response::setHeader);
         response.setCharacterEncoding("UTF-8");
         response.getWriter().write(document());
     }

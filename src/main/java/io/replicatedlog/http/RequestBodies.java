@@ -1,7 +1,7 @@
 package io.replicatedlog.http;
 
 import io.replicatedlog.fatal.BrokenClasses;
-import io.replicatedlog.settings.BodyHeap;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.PostConstruct;
@@ -44,6 +44,9 @@ public class RequestBodies {
     @Inject
     private NodeThreads threads;
 
+    @Inject
+    private ClientHeap heap;
+
     private BodyReader clients;
     private BodyReader nodes;
 
@@ -51,8 +54,19 @@ public class RequestBodies {
     void start() {
         long heapBytes = Runtime.getRuntime().maxMemory();
         clients = new BodyReader(
-                config.bounds().maxRequestBytes(), BodyHeap.share(heapBytes), PARSERS, PATIENCE_MS, System::nanoTime);
-        nodes = new BodyReader(callBytes(config.bounds()), heapBytes / 4, PARSERS, PATIENCE_MS, System::nanoTime);
+                config.bounds().maxRequestBytes(),
+                heap.budget(),
+                ProblemType.TOO_MANY_WAITING,
+                PARSERS,
+                PATIENCE_MS,
+                System::nanoTime);
+        nodes = new BodyReader(
+                callBytes(config.bounds()),
+                new HeapBudget(heapBytes / 4),
+                ProblemType.OVERLOADED,
+                PARSERS,
+                PATIENCE_MS,
+                System::nanoTime);
     }
 
     /** The largest call between nodes. Every record that may be stored fits, whatever the limit for clients is now. */

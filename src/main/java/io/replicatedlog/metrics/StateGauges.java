@@ -7,6 +7,7 @@ import io.replicatedlog.channel.Channels;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
@@ -56,6 +57,9 @@ public class StateGauges {
 
     @Inject
     private NodeRules rules;
+
+    @Inject
+    private ClientHeap heap;
 
     @Inject
     private NodeThreads threads;
@@ -144,6 +148,10 @@ public class StateGauges {
         guard("keep", config.storage().keep().isPresent());
         guard("create-log", config.forbidsEmptyLog());
         gauge("replicatedlog.waiting.readers", "Readers waiting for entries", readers::size);
+        gauge(
+                "replicatedlog.client.heap.bytes",
+                "The heap that requests and responses of clients hold",
+                heap.budget()::held);
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names in the index of streams", streams::count);
         gauge(

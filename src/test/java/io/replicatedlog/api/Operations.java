@@ -50,21 +50,21 @@ final class Operations {
                 END_MOVED TOO_MANY_STREAMS KEY_REUSED KEY_FORGOTTEN TOO_MANY_WAITING STORAGE_FAILED READ_ONLY STOPPING \
                 PRIMARY_UNKNOWN OUTCOME_UNKNOWN LOG_FULL
             POST /api/v1/appends: INVALID_MESSAGE INVALID_CONDITION TOO_MANY_WAITING READ_ONLY STOPPING PRIMARY_UNKNOWN OUTCOME_UNKNOWN
-            GET /api/v1/streams: STORAGE_FAILED
+            GET /api/v1/streams: TOO_MANY_READERS STORAGE_FAILED
             GET /api/v1/streams/{name}: INVALID_STREAM STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             HEAD /api/v1/streams/{name}: INVALID_STREAM STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             GET /api/v1/backup: NOT_FOUND BEYOND_COMMITTED TRIMMED STORAGE_FAILED TOO_MANY_READERS PRIMARY_UNKNOWN
-            GET /api/v1/messages: STORAGE_FAILED TRIMMED PRIMARY_UNKNOWN
+            GET /api/v1/messages: TOO_MANY_READERS STORAGE_FAILED TRIMMED PRIMARY_UNKNOWN
             GET /api/v1/entries: STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             HEAD /api/v1/entries: TOO_MANY_READERS PRIMARY_UNKNOWN TRIMMED
             HEAD /api/v1/messages: TRIMMED PRIMARY_UNKNOWN
-            GET /api/v1/entries/{offset}: STORAGE_FAILED NOT_FOUND TRIMMED
+            GET /api/v1/entries/{offset}: TOO_MANY_READERS STORAGE_FAILED NOT_FOUND TRIMMED
             POST /api/v1/trim: BEYOND_COMMITTED CANNOT_TRIM TOO_MANY_WAITING STORAGE_FAILED READ_ONLY PRIMARY_UNKNOWN \
                 OUTCOME_UNKNOWN LOG_FULL
             POST /api/v1/erase: INVALID_STREAM BEYOND_COMMITTED CANNOT_ERASE NOTHING_TO_ERASE TRIMMED TOO_MANY_WAITING \
                 STORAGE_FAILED READ_ONLY PRIMARY_UNKNOWN OUTCOME_UNKNOWN LOG_FULL
-            GET /api/v1/consumers: READ_ONLY PRIMARY_UNKNOWN
-            GET /api/v1/consumers/{name}: INVALID_STREAM NO_SUCH_CONSUMER READ_ONLY PRIMARY_UNKNOWN
+            GET /api/v1/consumers: TOO_MANY_READERS READ_ONLY PRIMARY_UNKNOWN
+            GET /api/v1/consumers/{name}: TOO_MANY_READERS INVALID_STREAM NO_SUCH_CONSUMER READ_ONLY PRIMARY_UNKNOWN
             DELETE /api/v1/consumers/{name}: INVALID_STREAM NO_SUCH_CONSUMER CANNOT_CHANGE_CONSUMER TOO_MANY_WAITING \
                 READ_ONLY PRIMARY_UNKNOWN OUTCOME_UNKNOWN LOG_FULL
             POST /api/v1/consumers/{name}/set-aside: INVALID_STREAM NO_SUCH_CONSUMER CANNOT_CHANGE_CONSUMER TOO_MANY_WAITING \
@@ -174,8 +174,11 @@ final class Operations {
             }
             if (forms.stream()
                     .anyMatch(form -> List.of(form.getParameterTypes()).contains(InputStream.class))) {
-                problems.addAll(EnumSet.of(
-                        ProblemType.BAD_REQUEST, ProblemType.TOO_SLOW, ProblemType.TOO_LARGE, ProblemType.OVERLOADED));
+                problems.addAll(EnumSet.of(ProblemType.BAD_REQUEST, ProblemType.TOO_SLOW, ProblemType.TOO_LARGE));
+                problems.add(
+                        resource.isAnnotationPresent(FromNodes.class)
+                                ? ProblemType.OVERLOADED
+                                : ProblemType.TOO_MANY_WAITING);
             }
             problems.addAll(PROBLEMS.getOrDefault(name, Set.of()));
             return problems;

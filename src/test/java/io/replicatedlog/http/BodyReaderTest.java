@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.runtime.HeapBudget;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,8 @@ class BodyReaderTest {
     private static final Function<byte[], byte[]> UNCHANGED = body -> body;
 
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 5);
-    private final BodyReader reader = new BodyReader(MAX_BYTES, 2 * MAX_BYTES, 1, 0, now::get);
+    private final BodyReader reader =
+            new BodyReader(MAX_BYTES, new HeapBudget(2 * MAX_BYTES), ProblemType.OVERLOADED, 1, 0, now::get);
 
     @Test
     void shouldReadABodyUpToTheMaximumSize() throws IOException {
@@ -138,7 +140,7 @@ class BodyReaderTest {
     @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldReadASmallBodyWhileLargeOnesHaveAllMemoryAndParsers() throws IOException {
-        BodyReader full = new BodyReader(MAX_BYTES, MAX_BYTES, 1, 0, now::get);
+        BodyReader full = new BodyReader(MAX_BYTES, new HeapBudget(MAX_BYTES), ProblemType.OVERLOADED, 1, 0, now::get);
 
         byte[] small = full.read(new ByteArrayInputStream(new byte[MAX_BYTES]), large -> {
             try {
@@ -156,7 +158,8 @@ class BodyReaderTest {
     void shouldNotParseABodyThatTheHeapCannotHold() throws IOException {
         byte[] small = json(1_000_000);
         byte[] large = json(3_000_000);
-        BodyReader tight = new BodyReader(4_000_000, 12_000_000, 2, 0, now::get);
+        BodyReader tight =
+                new BodyReader(4_000_000, new HeapBudget(12_000_000), ProblemType.OVERLOADED, 2, 0, now::get);
 
         refuses(
                 ProblemType.TOO_LARGE,
@@ -177,7 +180,8 @@ class BodyReaderTest {
     @Test
     void shouldLetABodyWaitForTheMemoryOfAnother() throws Exception {
         byte[] json = json(1_000_000);
-        BodyReader patient = new BodyReader(4_000_000, 12_000_000, 2, 60_000, now::get);
+        BodyReader patient =
+                new BodyReader(4_000_000, new HeapBudget(12_000_000), ProblemType.OVERLOADED, 2, 60_000, now::get);
 
         CompletableFuture<byte[]> second = patient.read(new ByteArrayInputStream(json), first -> {
             CompletableFuture<byte[]> waiting = CompletableFuture.supplyAsync(() -> {
@@ -198,7 +202,8 @@ class BodyReaderTest {
     @Test
     void shouldParseManyMessagesWhereOneOfTheirTotalSizeWouldNotFit() throws IOException {
         byte[] lines = "\"a short message\"\n".repeat(166_666).getBytes(UTF_8);
-        BodyReader tight = new BodyReader(4_000_000, 12_000_000, 1, 0, now::get);
+        BodyReader tight =
+                new BodyReader(4_000_000, new HeapBudget(12_000_000), ProblemType.OVERLOADED, 1, 0, now::get);
 
         assertThat(tight.read(new ByteArrayInputStream(lines), UNCHANGED)).isEqualTo(lines);
     }

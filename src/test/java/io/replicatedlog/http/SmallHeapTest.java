@@ -3,6 +3,7 @@ package io.replicatedlog.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.BodyHeap;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfigReader;
@@ -49,7 +50,13 @@ class SmallHeapTest {
         boolean isWide = Boolean.parseBoolean(arguments[0]);
         // Each character of a text takes two bytes if one of them is outside Latin-1.
         int largest = largestMessage(heapBytes) / (isWide ? 2 : 1);
-        BodyReader reader = new BodyReader(largest + 100, BodyHeap.share(heapBytes), 2, 0, System::nanoTime);
+        BodyReader reader = new BodyReader(
+                largest + 100,
+                new HeapBudget(BodyHeap.share(heapBytes)),
+                ProblemType.OVERLOADED,
+                2,
+                0,
+                System::nanoTime);
         for (int i = 0; i < 4; i++) {
             int[] length = {0};
             reader.read(body(largest, isWide), bytes -> {

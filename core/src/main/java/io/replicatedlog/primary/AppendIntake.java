@@ -45,10 +45,15 @@ public record AppendIntake(
      * @throws RequestRefusedException if the log is read-only
      */
     public Appender begin() {
+        return begin(clock.nowMs());
+    }
+
+    /** As {@link #begin()}, for a request whose timeouts have counted since this time. */
+    public Appender begin(long startMs) {
         readOnlyMode.reason().ifPresent(reason -> {
             throw new RequestRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
         });
-        return new Appender(clock.nowMs());
+        return new Appender(startMs);
     }
 
     /** One append of this node itself. A refusal is thrown at once, and is not confirmed. */

@@ -1,23 +1,17 @@
 package io.replicatedlog.reading;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.replicatedlog.log.Entry;
 import java.io.IOException;
-import java.io.Writer;
 
 /** Writes entries as JSON, each on one line. Stateless. */
 public final class EntryJson {
 
-    /** The size of an entry's JSON beside its message, roughly. */
-    private static final int FRAME_CHARS = 160;
-
     private EntryJson() {}
 
     /** @param asJson whether a message that is a JSON object or array becomes the member {@code data} */
-    public static String of(Entry entry, boolean asJson) {
+    public static void write(Entry entry, boolean asJson, TextOutput json) throws IOException {
         String message = entry.message();
-        StringBuilder json = new StringBuilder(FRAME_CHARS + message.length())
-                .append("{\"offset\":")
+        json.append("{\"offset\":")
                 .append(entry.offset())
                 .append(",\"epoch\":")
                 .append(entry.epoch())
@@ -25,46 +19,37 @@ public final class EntryJson {
                 .append(entry.timestamp());
         if (asJson && JsonText.isStructure(message)) {
             // In valid JSON, line ends are white space.
-            json.append(",\"data\":").append(message.replace('\n', ' ').replace('\r', ' '));
+            json.append(",\"data\":")
+                    .append(message, part -> part.replace('\n', ' ').replace('\r', ' '));
         } else {
-            quote(message, json.append(",\"message\":"));
+            json.append(",\"message\":").quote(message);
         }
         if (!entry.stream().isEmpty()) {
-            quote(entry.stream(), json.append(",\"stream\":"));
+            json.append(",\"stream\":").quote(entry.stream());
         }
         if (!entry.writer().isEmpty()) {
-            quote(entry.writer(), json.append(",\"by\":"));
+            json.append(",\"by\":").quote(entry.writer());
         }
         if (entry.kind() != Entry.Kind.MESSAGE) {
             json.append(entry.kind() == Entry.Kind.ERASED ? ",\"erased\":true" : ",\"erasure\":true");
         }
-        return json.append('}').toString();
+        json.append("}");
     }
 
-    public static CharSequence quoted(String text) {
-        return quote(text, new StringBuilder(text.length() + 2));
-    }
-
-    /** Writes a page of entries with its offsets, and flushes the writer. */
-    public static void writePage(Excerpt excerpt, boolean asJson, Writer text) throws IOException {
-        text.write("{\"entries\":[");
+    /** Writes a page of entries with its offsets, and flushes the output. */
+    public static void writePage(Excerpt excerpt, boolean asJson, TextOutput text) throws IOException {
+        text.append("{\"entries\":[");
         String[] separator = {""};
         long next = excerpt.read(entry -> {
-            text.append(separator[0]).append(of(entry, asJson));
+            write(entry, asJson, text.append(separator[0]));
             separator[0] = ",";
         });
         EntrySource source = excerpt.source();
-        text.write("],\"next\":" + next + ",\"start\":" + excerpt.log().start());
+        text.append("],\"next\":" + next + ",\"start\":" + excerpt.log().start());
         if (!source.isOneStream()) {
-            text.write(",\"end\":" + (source.hasGaps() ? source.end() : excerpt.end()));
+            text.append(",\"end\":" + (source.hasGaps() ? source.end() : excerpt.end()));
         }
-        text.write(",\"committed\":" + excerpt.committed() + (excerpt.isTrimmed() ? ",\"trimmed\":true" : ""));
+        text.append(",\"committed\":" + excerpt.committed() + (excerpt.isTrimmed() ? ",\"trimmed\":true" : ""));
         text.append(excerpt.lacksErased() ? ",\"erased\":true}" : "}").flush();
-    }
-
-    private static StringBuilder quote(String text, StringBuilder json) {
-        return json.append('"')
-                .append(JsonStringEncoder.getInstance().quoteAsString(text))
-                .append('"');
     }
 }

@@ -6,6 +6,7 @@ import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.search.EntryFilter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -14,6 +15,7 @@ import java.util.function.Predicate;
 public final class NewestFirst {
 
     private final long lowest;
+    private final long highest;
     private final long most;
     private final List<Entry> entries = new ArrayList<>();
 
@@ -24,12 +26,25 @@ public final class NewestFirst {
     private long examinedBytes;
     private boolean lacksErased;
     private boolean isTrimmed;
+    private LongConsumer whenGrown = size -> {};
 
     /** The page has at most {@code most} entries of {@code [lowest, before)}. */
     NewestFirst(long lowest, long before, long most) {
         this.lowest = lowest;
+        this.highest = before;
         this.before = before;
         this.most = most;
+    }
+
+    /** Empties the page. From now on, a listener receives its {@link ReadShare#sizeOf size} after each entry. */
+    void restart(LongConsumer listener) {
+        entries.clear();
+        before = highest;
+        bytes = 0;
+        examinedBytes = 0;
+        lacksErased = false;
+        isTrimmed = false;
+        whenGrown = listener;
     }
 
     public long lowest() {
@@ -79,6 +94,7 @@ public final class NewestFirst {
         } else if (filter.matches(records, offset)) {
             entries.add(records.entryAt(offset));
             bytes += records.messageSizeAt(offset);
+            whenGrown.accept(ReadShare.sizeOf(entries.size(), bytes));
         } else {
             return false;
         }

@@ -71,6 +71,7 @@ public final class ShownRecords {
     }
 
     private Records read(ReadLevel level, Supplier<Records> stored) {
+        Turns.pass();
         while (true) {
             // The erasures come first: once a rewrite has ended they are dropped, and only later reads see the new
             // files.

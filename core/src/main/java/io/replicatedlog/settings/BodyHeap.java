@@ -1,8 +1,8 @@
 package io.replicatedlog.settings;
 
 /**
- * The part of the heap that may be used for request bodies. The rest is for the server (about 100 MiB), replication,
- * readers, and the gaps that G1 leaves between large arrays.
+ * The part of the heap that may be used for the bodies of requests and responses. The rest is for the server (about 100 MiB),
+ * replication, the indexes, and the gaps that G1 leaves between large arrays.
  */
 public final class BodyHeap {
 
@@ -16,7 +16,7 @@ public final class BodyHeap {
 
     private BodyHeap() {}
 
-    /** The heap that all bodies may use together while they are read and parsed. */
+    /** The heap that all bodies may use together. */
     public static long share(long heapBytes) {
         return Math.max(heapBytes / 8 * 5 - 128 * MIB, MIN_SHARE_BYTES);
     }

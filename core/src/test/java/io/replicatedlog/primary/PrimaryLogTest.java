@@ -51,7 +51,7 @@ class PrimaryLogTest {
         node.time.setWallClock(0);
         node.append("b", 1);
 
-        assertThat(list(log)).containsExactly(new Entry(0, 1, 10, "k", "a"), new Entry(1, 1, 0, "", "b"));
+        assertThat(list(log)).containsExactly(new Entry(0, 1, 10, "k", "a"), new Entry(1, 1, 10, "", "b"));
         assertThat(primary.end()).isEqualTo(2);
     }
 

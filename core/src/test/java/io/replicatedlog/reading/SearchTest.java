@@ -2,7 +2,6 @@ package io.replicatedlog.reading;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.InMemoryLog;
@@ -13,9 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -71,22 +67,5 @@ class SearchTest {
         assertThat(back.before()).isBetween(2L, (long) BETWEEN);
         assertThat(lines(source(kind), 2)).containsExactly(0L, BETWEEN + 1L);
         assertThat(lines(source(kind), Long.MAX_VALUE)).containsExactly(0L, BETWEEN + 1L, BETWEEN + 2L);
-    }
-
-    @Test
-    void shouldTakeATurnForEachPageAndEndWhenItIsNotWanted() {
-        Semaphore turns = new Semaphore(1);
-        AtomicInteger pages = new AtomicInteger();
-        Search search = new Search(source("log"), turns, () -> {
-            assertThat(turns.availablePermits()).isZero();
-            if (pages.incrementAndGet() == 2) {
-                throw new IllegalStateException("the client has left");
-            }
-        });
-
-        assertThatThrownBy(() -> lines(search, Long.MAX_VALUE)).hasMessage("the client has left");
-        assertThat(turns.availablePermits()).isOne();
-        assertThat(search.page(log.end() - 1, 1, 1).next()).isEqualTo(log.end());
-        assertThat(pages).as("a follower takes no turn").hasValue(2);
     }
 }

@@ -12,11 +12,14 @@ import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.consumers.ConsumerName;
 import io.replicatedlog.consumers.ConsumerSurvey;
 import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.reading.ReadShare;
+import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -60,6 +63,14 @@ public class ConsumersResource {
     private static final int FAILED_ENTRIES = 100;
     private static final int MAX_FAILED_ENTRIES = 1_000;
 
+    /** The heap of one item of a response, with its copies. */
+    private static final long CONSUMER_BYTES = 2_000;
+
+    private static final long FAILED_ENTRY_BYTES = 6_000;
+
+    @Inject
+    private ClientHeap heap;
+
     @Inject
     private ClientAccess access;
 
@@ -92,6 +103,7 @@ public class ConsumersResource {
         int most = (int) Query.number("limit", limit, ConsumerSurvey.MAX_CONSUMERS, 1, ConsumerSurvey.MAX_CONSUMERS);
         String behind = after == null ? "" : after;
         Rights rights = access.permit(http).rights();
+        reserve(http, most * CONSUMER_BYTES);
         return read(
                 headers,
                 PATH + "?limit=" + most + "&after=" + URLEncoder.encode(behind, UTF_8),
@@ -113,6 +125,7 @@ public class ConsumersResource {
         permit.requireRead(name.positions());
         long first = Query.number("from", from, 0, 0, Query.MAX_OFFSET);
         int most = (int) Query.number("limit", limit, FAILED_ENTRIES, 0, MAX_FAILED_ENTRIES);
+        reserve(http, (1 + most) * FAILED_ENTRY_BYTES);
         return read(
                 headers,
                 path(name, "?from=" + first + "&limit=" + most),
@@ -251,6 +264,13 @@ public class ConsumersResource {
 
     private static String path(ConsumerName name, String rest) {
         return PATH + "/" + (name.text().matches("\\.{1,2}") ? name.positions() : name.text()) + rest;
+    }
+
+    /** The size of the response is known only once it is made, perhaps by the primary. */
+    private void reserve(HttpServletRequest http, long bytes) {
+        if (!heap.forResponse(http, access.permit(http).caller().name()).resize(ReadShare.withOverhead(bytes))) {
+            throw TooManyReadersException.ofMemory();
+        }
     }
 
     /** The answer may be long, so a thread for readers writes it. */

@@ -9,6 +9,7 @@ import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.MirrorNames;
 import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
@@ -18,10 +19,12 @@ import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
+import io.replicatedlog.primary.Backlog;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.UnconfirmedRefusalException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
@@ -40,6 +43,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The one way of all appends, from every route, at the primary and at a secondary. Thread-safe. */
 @ApplicationScoped
@@ -72,6 +78,9 @@ public class Appends {
     @Inject
     private ReplicationBean replication;
 
+    @Inject
+    private ClientHeap heap;
+
     private HeldAppends held;
     private MirrorNames mirrors;
 
@@ -94,11 +103,10 @@ public class Appends {
                 return node.leadership().expectsPrimary();
             }
         };
-        long maxBytes = Runtime.getRuntime().maxMemory() / 8;
         held = new HeldAppends(
                 self,
                 config.bounds().maxForwarded(),
-                maxBytes,
+                heap.budget(),
                 threads.answers(),
                 node.intake().clock(),
                 shutdown);
@@ -173,6 +181,50 @@ public class Appends {
             throw items.get(0).refusal();
         }
 
+        // Wait for room behind the uncommitted entries.
+        long startMs = node.intake().clock().nowMs();
+        long bytes = items.stream().mapToLong(Item::entryBytes).sum();
+        if (!Backlog.counts(bytes, items.stream().allMatch(item -> waitsForMajority(item, nodes)))) {
+            return write(submission, items, nodes, startMs, appender -> {});
+        }
+        HeapBudget.Lease lease = heap.budget().lease("backlog");
+        Backlog.Ticket ticket =
+                node.backlog().enter(bytes, submission.timeoutMs(), () -> lease.resize(submission.heapBytes()));
+        Supplier<CompletionStage<AppendResult>> admitted = () -> {
+            AtomicBoolean isStored = new AtomicBoolean();
+            try (lease) {
+                return write(
+                        submission,
+                        items,
+                        nodes,
+                        startMs,
+                        appender -> isStored.set(!appender.accepted().isEmpty()));
+            } finally {
+                ticket.done(isStored.get());
+            }
+        };
+        return ticket.isAdmitted()
+                ? admitted.get()
+                : ticket.admitted()
+                        .exceptionallyCompose(rejection -> {
+                            lease.close();
+                            return CompletableFuture.failedStage(rejection);
+                        })
+                        .thenComposeAsync(now -> admitted.get(), threads);
+    }
+
+    private boolean waitsForMajority(Item item, int nodes) {
+        return item.isRefused() || item.request().quorum(config, nodes).nodes() > nodes / 2;
+    }
+
+    /** @param whenWritten runs before the wait for other nodes */
+    private CompletionStage<AppendResult> write(
+            Submission submission,
+            List<Item> items,
+            int nodes,
+            long startMs,
+            Consumer<AppendIntake.Appender> whenWritten) {
+        Sender sender = submission.sender();
         if (nodes > 1 && node.leadership().mayBeDeposed()) {
             throw new RequestRefusedException(
                     Reason.READ_ONLY,
@@ -186,7 +238,7 @@ public class Appends {
         }
 
         // Write the entries, on this thread. A failure concerns only its own append.
-        AppendIntake.Appender appender = node.intake().begin();
+        AppendIntake.Appender appender = node.intake().begin(startMs);
         List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
         for (Item item : items) {
             results.add(Failure.staged(() -> write(item, sender, nodes, appender))
@@ -195,6 +247,7 @@ public class Appends {
         }
 
         // Send them to the secondaries and force the disk, on other threads.
+        whenWritten.accept(appender);
         appender.replicateAndForce();
 
         // Wait until enough nodes hold each append, or until the client disconnects.

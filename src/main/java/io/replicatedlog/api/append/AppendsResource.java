@@ -8,9 +8,13 @@ import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.reading.ReadShare;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -39,6 +43,9 @@ public class AppendsResource {
 
     private static final String PATH = "/api/v1/appends";
 
+    /** The heap of one line's result, which stays until the client has read the response. A problem is the largest. */
+    private static final long RESULT_BYTES = 1_000;
+
     @Inject
     private ClientAccess access;
 
@@ -51,6 +58,9 @@ public class AppendsResource {
     @Inject
     private Appends appends;
 
+    @Inject
+    private ClientHeap heap;
+
     @POST
     @Consumes(JsonBody.ND_JSON)
     @Reads(headers = LastEntry.HEADER)
@@ -60,7 +70,8 @@ public class AppendsResource {
         AppendCondition.refuseHeaders(headers);
         Sender sender = Sender.of(headers, http, access);
         Map<String, List<String>> forwarded = AppendResource.forwarded(headers);
-        return appends.answer(sender, () -> bodies.read(body, bytes -> decode(bytes, sender, forwarded)));
+        HeapBudget.Lease lease = heap.forResponse(http, sender.permit().caller().name());
+        return appends.answer(sender, () -> bodies.read(body, bytes -> decode(bytes, sender, forwarded, lease)));
     }
 
     @POST
@@ -73,19 +84,26 @@ public class AppendsResource {
         Sender sender = Sender.of(headers, http, access);
         Map<String, List<String>> forwarded = new HashMap<>(AppendResource.forwarded(headers));
         forwarded.put(HttpHeaders.CONTENT_TYPE, List.of(JsonBody.ND_JSON));
+        HeapBudget.Lease lease = heap.forResponse(http, sender.permit().caller().name());
         return appends.answer(
                         sender,
-                        () -> bodies.read(body, bytes -> decode(AppendArrays.toLines(bytes), sender, forwarded)))
+                        () -> bodies.read(body, bytes -> decode(AppendArrays.toLines(bytes), sender, forwarded, lease)))
                 .thenApply(AppendArrays::toArray);
     }
 
     /** A body that is malformed or too large becomes one refused append. */
-    private Submission decode(byte[] body, Sender sender, Map<String, List<String>> headers) {
+    private Submission decode(byte[] body, Sender sender, Map<String, List<String>> headers, HeapBudget.Lease lease) {
         Supplier<ForwardedRequest> forPrimary = () -> new ForwardedRequest(PATH, headers, body);
+        List<Submission.Item> items;
         try {
-            return new Submission(sender, AppendLine.readAll(body, config), true, forPrimary);
+            items = AppendLine.readAll(body, config);
         } catch (BadRequestProblem e) {
             return new Submission(sender, List.of(new Submission.Item(null, e)), false, forPrimary);
         }
+        if (!lease.resize(ReadShare.withOverhead(RESULT_BYTES * items.size()))) {
+            throw new BadRequestProblem(
+                    ProblemType.TOO_MANY_WAITING, "Other responses hold this node's memory; try again in a moment");
+        }
+        return new Submission(sender, items, true, forPrimary);
     }
 }

@@ -3,6 +3,7 @@ package io.replicatedlog.api.append;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
@@ -41,7 +42,7 @@ final class HeldAppends {
     private final Scheduler scheduler;
     private final Clock clock;
     private final Shutdown shutdown;
-    private final AtomicLong freeBytes;
+    private final HeapBudget heap;
 
     /** The number of changes of the primary. */
     private final AtomicLong changes = new AtomicLong();
@@ -64,11 +65,11 @@ final class HeldAppends {
         boolean expectsPrimary();
     }
 
-    /** @param maxBytes of the requests that are kept for another attempt, held or under way */
-    HeldAppends(Node node, int maxAppends, long maxBytes, Scheduler scheduler, Clock clock, Shutdown shutdown) {
+    /** @param heap for the requests that are kept for another attempt, held or under way */
+    HeldAppends(Node node, int maxAppends, HeapBudget heap, Scheduler scheduler, Clock clock, Shutdown shutdown) {
         this.node = node;
         this.maxAppends = maxAppends;
-        this.freeBytes = new AtomicLong(maxBytes);
+        this.heap = heap;
         this.scheduler = scheduler;
         this.clock = clock;
         this.shutdown = shutdown;
@@ -86,14 +87,13 @@ final class HeldAppends {
         if (isPrimary && !first.toCompletableFuture().isDone() && !submission.hasKeys()) {
             return first;
         }
-        long bytes = submission.heapBytes();
-        if (freeBytes.addAndGet(-bytes) < 0) {
-            freeBytes.addAndGet(bytes);
+        HeapBudget.Lease lease = heap.lease("held");
+        if (!lease.resize(submission.heapBytes())) {
             return first;
         }
         Held append = new Held(submission, since);
         first.thenAccept(append::answered);
-        return append.result.whenComplete((result, failure) -> freeBytes.addAndGet(bytes));
+        return append.result.whenComplete((result, failure) -> lease.close());
     }
 
     /** @return false beyond the limit */

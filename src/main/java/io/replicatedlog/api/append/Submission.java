@@ -41,6 +41,8 @@ public record Submission(
     /** A request needs about this much heap beside its messages. */
     private static final int FRAME_BYTES = 2_048;
 
+    private static final int ENTRY_BYTES = 64;
+
     Submission(Sender sender, List<Item> items, boolean hasIndependentAppends, Supplier<ForwardedRequest> forPrimary) {
         this(sender, items, hasIndependentAppends, false, forPrimary);
     }
@@ -85,6 +87,15 @@ public record Submission(
 
         boolean isRefused() {
             return refusal != null;
+        }
+
+        /** About the size of its entries in the log. */
+        long entryBytes() {
+            long bytes = 0;
+            for (byte[] message : isRefused() ? List.<byte[]>of() : request.messages()) {
+                bytes += ENTRY_BYTES + message.length;
+            }
+            return bytes;
         }
 
         /** @param check throws a {@link BadRequestProblem} or an {@link AccessRefusedException} to refuse the append */

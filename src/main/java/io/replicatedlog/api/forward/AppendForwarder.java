@@ -7,6 +7,7 @@ import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
@@ -14,6 +15,7 @@ import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.wiring.ReplicationBean;
@@ -54,6 +56,9 @@ public class AppendForwarder {
     /** Added to the longest wait of an append at the primary: the time to send a large body and its answer. */
     private static final long MARGIN_MS = 10_000;
 
+    /** A smaller body takes no lease, so that large ones cannot lock it out. The limit of requests bounds their heap. */
+    private static final int TINY_BYTES = 16 << 10;
+
     private static final long LOOK_MS = 250;
 
     private static final String IF_UNANSWERED =
@@ -83,11 +88,11 @@ public class AppendForwarder {
     @Inject
     private Forwarder forwarder;
 
+    @Inject
+    private ClientHeap heap;
+
     private ForwardBatcher gathered;
     private Semaphore places;
-
-    /** A limit of the bytes of bodies; each body is kept until its append is answered. */
-    private Semaphore heap;
 
     private volatile boolean hasGivenUp;
     private Counter forwarded;
@@ -105,9 +110,6 @@ public class AppendForwarder {
         forwarded = registry.counter(
                 described("replicatedlog.forwarded.appends", "Append requests that were sent on to the primary"));
         places = new Semaphore(config.bounds().maxForwarded());
-        long heapBytes =
-                Math.max(config.bounds().maxRequestBytes(), Runtime.getRuntime().maxMemory() / 4);
-        heap = new Semaphore((int) Math.min(heapBytes, Integer.MAX_VALUE));
         gathered = new ForwardBatcher(
                 this::sendTogether,
                 threads.answers(),
@@ -169,15 +171,16 @@ public class AppendForwarder {
                             + " appends are being forwarded to the primary, the limit of this node (replicatedlog.max-forwarded);"
                             + " send this one to the primary itself (GET /api/v1/cluster names it), or try again later");
         }
-        if (!heap.tryAcquire(bytes)) {
+        HeapBudget.Lease lease = heap.budget().lease("forwarded");
+        if (!lease.resize(bytes > TINY_BYTES ? bytes : 0)) {
             places.release();
             throw new BadRequestProblem(
-                    ProblemType.OVERLOADED,
+                    ProblemType.TOO_MANY_WAITING,
                     "This node has no free memory to forward appends; send this one to the primary itself"
                             + " (GET /api/v1/cluster names it), or try again later");
         }
         forwarded.inc();
-        return holding(() -> giveBack(bytes), () -> {
+        return holding(() -> giveBack(lease), () -> {
                     CompletableFuture<Answer> answer = send.get();
                     clients.watch(from, answer, () -> answer.cancel(true));
                     return answer;
@@ -209,8 +212,8 @@ public class AppendForwarder {
         return send(new ForwardedRequest("/api/v1/appends", headers, lines));
     }
 
-    private void giveBack(int bytes) {
-        heap.release(bytes);
+    private void giveBack(HeapBudget.Lease lease) {
+        lease.close();
         places.release();
     }
 

@@ -16,9 +16,11 @@ import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.BackupStream;
 import io.replicatedlog.storage.LastBackup;
 import io.replicatedlog.storage.Storage;
@@ -81,6 +83,12 @@ public class BackupResource {
     private ReadAnswers answers;
 
     @Inject
+    private ReadShares shares;
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
     private MetricRegistry registry;
 
     private volatile double completedSeconds = Double.NaN;
@@ -109,7 +117,12 @@ public class BackupResource {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(Failure.unwrap(failure))));
         long untilMs = Clock.SYSTEM.nowMs() + MAX_HOLD.toMillis();
         Hold hold = log.holds().take(() -> Clock.SYSTEM.nowMs() > untilMs);
-        answers.answer(request, suspended, confirmed, () -> CompletableFuture.completedFuture(backup(from, hold)))
+        ReadShare share = shares.of(request);
+        answers.answer(request, suspended, confirmed, () -> {
+                    share.keep(ReadShare.sizeOf(
+                            1, LogPages.PAGE_BYTES + config.bounds().maxMessageBytes()));
+                    return CompletableFuture.completedFuture(backup(from, hold));
+                })
                 .whenComplete((written, failure) -> hold.close());
     }
 

@@ -16,6 +16,7 @@ import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 import static io.replicatedlog.api.read.ReadParameters.WHERE;
 import static io.replicatedlog.api.read.ReadParameters.ZONE;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Permit;
@@ -34,6 +35,7 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.search.EntryFilter;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -71,6 +73,9 @@ public class EntriesResource {
 
     @Inject
     private ReadAnswers answers;
+
+    @Inject
+    private ReadShares shares;
 
     @Inject
     private EventStreams streams;
@@ -177,7 +182,20 @@ public class EntriesResource {
     @GET
     @Path("/{offset}")
     @LimitedRoles(Scope.READS_SOME)
-    public Response entry(@Context HttpServletRequest request, @PathParam("offset") String offset) {
+    public void entry(
+            @Context HttpServletRequest request,
+            @PathParam("offset") String offset,
+            @Suspended AsyncResponse suspended) {
+        Permit permit = access.permit(request);
+        ReadShare share = shares.of(request);
+        answers.answer(
+                request,
+                suspended,
+                completedFuture(null),
+                () -> completedFuture(shares.read(share, () -> entry(offset, permit, share))));
+    }
+
+    private Response entry(String offset, Permit permit, ReadShare share) {
         Records found = offset.matches("[0-9]{1,18}")
                 ? node.shown().one(Long.parseLong(offset), ReadLevel.LOCAL)
                 : Records.empty(0);
@@ -187,8 +205,8 @@ public class EntriesResource {
                     ProblemType.NOT_FOUND, "No entry has this offset; the log ends at " + end + " on this node");
         }
         Entry entry = found.iterator().next();
-        Permit permit = access.permit(request);
         permit.require(permit.rights().reads(entry.stream()), Rights.READER); // a limited role would name the stream
+        share.hold(ReadShare.sizeOf(1, found.sizeInBytes()));
         Integer acks = node.primaryLog().isEstablished() ? node.pending().count(entry.offset()) : null;
         EntryDocument document = new EntryDocument(
                 entry.offset(),

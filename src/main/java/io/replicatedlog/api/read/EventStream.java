@@ -1,10 +1,10 @@
 package io.replicatedlog.api.read;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.reading.TextOutput;
 import io.replicatedlog.time.Clock;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,7 +37,7 @@ final class EventStream implements Runnable {
     private final Clock clock;
     private final long startMs;
     private final long untilMs;
-    private final OutputStream client;
+    private final Client client;
     private final Executor executor;
     private final Runnable whenOver;
 
@@ -55,9 +55,16 @@ final class EventStream implements Runnable {
     record Node(BooleanSupplier mustEnd, BooleanSupplier hasPrimary, LongSupplier lastContactMs) {}
 
     /**
-     * @param asJson as for {@link EntryJson#of(io.replicatedlog.log.Entry, boolean)}
+     * The receiver of the events.
+     *
+     * @param out may block; a failure ends the stream
+     * @param whenSent runs when no event is left in memory
+     */
+    record Client(OutputStream out, Runnable whenSent) {}
+
+    /**
+     * @param asJson as for {@link EntryJson#write}
      * @param untilMs the end of the stream, on the clock
-     * @param client may block; a failure ends the stream
      * @param whenOver runs once, when the stream ends
      */
     EventStream(
@@ -66,7 +73,7 @@ final class EventStream implements Runnable {
             Node node,
             Clock clock,
             long untilMs,
-            OutputStream client,
+            Client client,
             Executor executor,
             Runnable whenOver) {
         this.cursor = cursor;
@@ -93,9 +100,9 @@ final class EventStream implements Runnable {
     void refuse(Throwable cause) {
         run(() -> {
             if (cause instanceof OtherLogException) {
-                StringBuilder cut = new StringBuilder();
-                new ReadFormat.Events(cut, asJson).cut(0);
-                send(cut.toString());
+                ReadFormat.Events cut = new ReadFormat.Events(asJson);
+                cut.cut(0);
+                send(cut);
             }
             return false;
         });
@@ -108,12 +115,12 @@ final class EventStream implements Runnable {
      */
     private boolean sendAll() throws IOException {
         while (!node.mustEnd().getAsBoolean() && clock.nowMs() < untilMs) {
-            StringBuilder events = new StringBuilder();
-            if (cursor.advance(new ReadFormat.Events(events, asJson))) {
+            ReadFormat.Events events = new ReadFormat.Events(asJson);
+            if (cursor.advance(events)) {
                 if (cursor.isOfAnotherHistory()) {
                     return false; // the next connection finds out why
                 }
-                send(events.toString());
+                send(events);
                 continue;
             }
             if (clock.nowMs() - sentMs >= HEARTBEAT_MS) {
@@ -151,9 +158,15 @@ final class EventStream implements Runnable {
         }
     }
 
-    private void send(String events) throws IOException {
-        client.write(events.getBytes(UTF_8));
-        client.flush();
+    private void send(String text) throws IOException {
+        send(out -> out.append(text));
+    }
+
+    private void send(ReadFormat.Text text) throws IOException {
+        TextOutput out = new TextOutput(client.out());
+        text.writeTo(out);
+        out.flush();
+        client.whenSent().run();
         sentMs = clock.nowMs();
     }
 }

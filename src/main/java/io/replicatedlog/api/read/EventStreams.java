@@ -9,6 +9,7 @@ import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.SharedSource;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
@@ -41,7 +42,7 @@ class EventStreams {
     private NodeThreads threads;
 
     @Inject
-    private Searches searches;
+    private ReadShares shares;
 
     @Inject
     private ReadAnswers answers;
@@ -57,8 +58,8 @@ class EventStreams {
         Permit permit = access.permit(suspended);
         long forMs = permit.leftMs();
         boolean asJson = given.asJson();
-        EntrySource limited =
-                searches.limited(source, given, permit, () -> false); // the stream's heartbeats notice that
+        SharedSource limited = shares.of(suspended, source, given, () -> false); // the stream's heartbeats notice that
+        limited.share().begin();
         Cursor cursor = node.logReads()
                 .follow(limited, given.times().from(node.storage().log(), from, source.end()));
         Optional<LastEntry> last = LastEntries.of(suspended);
@@ -84,7 +85,7 @@ class EventStreams {
                             replication::lastContactMs),
                     Clock.SYSTEM,
                     Clock.SYSTEM.nowMs() + forMs,
-                    answer,
+                    new EventStream.Client(answer, limited.share()::sent),
                     threads::writeToReader,
                     end);
             continues.whenComplete((same, failure) ->

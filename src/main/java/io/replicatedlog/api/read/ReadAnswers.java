@@ -19,7 +19,7 @@ import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadRequest;
-import io.replicatedlog.reading.Search;
+import io.replicatedlog.reading.SharedSource;
 import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
@@ -63,7 +63,7 @@ class ReadAnswers {
     private WaitingClients clients;
 
     @Inject
-    private Searches searches;
+    private ReadShares shares;
 
     /** Answers a read of any source. */
     void read(
@@ -74,11 +74,11 @@ class ReadAnswers {
             ReadParameters given) {
         AtomicBoolean hasLeft = new AtomicBoolean();
         Client client = Client.of(request);
-        EntrySource limited = searches.limited(source, given, access.permit(request), hasLeft::get);
+        SharedSource limited = shares.of(request, source, given, hasLeft::get);
         CompletionStage<?> written = given.isNewestFirst(format)
                 ? readNewest(request, suspended, limited, given)
                 : readForwards(request, suspended, limited, format, given);
-        if (limited instanceof Search) {
+        if (given.filter().isSearch()) {
             clients.watch(client, written, () -> hasLeft.set(true));
         }
     }
@@ -86,7 +86,7 @@ class ReadAnswers {
     private CompletionStage<?> readForwards(
             HttpServletRequest request,
             AsyncResponse suspended,
-            EntrySource source,
+            SharedSource source,
             ReadFormat format,
             ReadParameters given) {
         ReadRequest read = given.request(source, format, config.bounds().maxReadWaitMs(), access.permit(request));
@@ -94,19 +94,20 @@ class ReadAnswers {
             LogPages.requireReadable(node.storage().log());
         }
         Function<Excerpt, Response> responses = format.responses(given);
+        long formatBytes = format.heapBytes(given);
         Client client = Client.of(request);
         Runnable checkLog = repeatedCheck(request);
         Consumer<CompletableFuture<Void>> watch = wait -> clients.watch(client, wait, () -> wait.complete(null));
-        return answer(
-                request,
-                suspended,
-                awaitLevel(given.level()),
-                () -> node.logReads()
-                        .read(source, read, threads::writeToReader, watch)
-                        .thenApply(excerpt -> {
-                            checkLog.run();
-                            return responses.apply(excerpt);
-                        }));
+        return answer(request, suspended, awaitLevel(given.level()), () -> {
+            source.share().keep(formatBytes);
+            return node.logReads()
+                    .read(source, read, threads::writeToReader, watch)
+                    .thenApply(excerpt -> {
+                        checkLog.run();
+                        source.share().begin();
+                        return responses.apply(excerpt);
+                    });
+        });
     }
 
     private CompletionStage<?> readNewest(

@@ -1,7 +1,5 @@
 package io.replicatedlog.api.read;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.LastEntry;
@@ -11,17 +9,17 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogReads;
 import io.replicatedlog.reading.NewestFirst;
+import io.replicatedlog.reading.TextOutput;
 import io.replicatedlog.search.Csv;
 import io.replicatedlog.search.EntryColumns;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.StreamingOutput;
-import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 
 /** Writes what any source answers: as a response in one of these formats, or as {@link Events}. */
@@ -47,6 +45,11 @@ enum ReadFormat {
     /** The header that says that erased entries are left out. */
     private static final String ERASED = "Log-Erased";
 
+    private static final String END_OF_EVENT = "\n\n";
+
+    /** A cell of CSV in memory, with its copies. */
+    private static final long CELL_BYTES = 200 << 10;
+
     /** One entry a line if the client prefers that; otherwise a page. */
     static ReadFormat accepted(HttpHeaders headers) {
         return headers.getAcceptableMediaTypes().stream()
@@ -59,6 +62,11 @@ enum ReadFormat {
     /** Adds the end offset, which clients send as {@code If-Match} of an append. */
     static Response ending(Response.ResponseBuilder response, long end) {
         return response.header(END, end).tag(Long.toString(end)).build();
+    }
+
+    /** The heap that writing needs beside the entries. */
+    long heapBytes(ReadParameters given) {
+        return this == CSV ? CELL_BYTES * given.columns().fields().size() : 0;
     }
 
     /** Checks the parameters of this format, before the read begins. */
@@ -99,11 +107,11 @@ enum ReadFormat {
                 + (page.isTrimmed() ? ",\"trimmed\":true" : "")
                 + (page.lacksErased() ? ",\"erased\":true}" : "}");
         StreamingOutput body = out -> {
-            Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
-            text.write("{\"entries\":[");
+            TextOutput text = new TextOutput(out);
+            text.append("{\"entries\":[");
             String separator = "";
             for (Entry entry : page.entries()) {
-                text.append(separator).append(EntryJson.of(entry, asJson));
+                EntryJson.write(entry, asJson, text.append(separator));
                 separator = ",";
             }
             text.append(rest).flush();
@@ -115,17 +123,19 @@ enum ReadFormat {
     }
 
     private static void write(Excerpt excerpt, EntryColumns columns, Csv csv, OutputStream out) throws IOException {
-        Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
+        TextOutput text = new TextOutput(out);
         text.append(Csv.BYTE_ORDER_MARK).append(csv.row(columns.headings())).append(Csv.LINE_END);
         excerpt.read(entry -> text.append(csv.row(columns.cells(entry))).append(Csv.LINE_END));
         text.flush();
     }
 
     private void write(Excerpt excerpt, boolean asJson, OutputStream out) throws IOException {
-        // Not closed, because that would close the container's stream.
-        Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
+        TextOutput text = new TextOutput(out);
         if (this == LINES) {
-            excerpt.read(entry -> text.append(EntryJson.of(entry, asJson)).append('\n'));
+            excerpt.read(entry -> {
+                EntryJson.write(entry, asJson, text);
+                text.append("\n");
+            });
             text.flush();
             return;
         }
@@ -133,18 +143,34 @@ enum ReadFormat {
             EntryJson.writePage(excerpt, asJson, text);
             return;
         }
-        text.write("{\"messages\":[");
+        text.append("{\"messages\":[");
         String[] separator = {""};
         long next = excerpt.read(entry -> {
-            text.append(separator[0]).append(EntryJson.quoted(entry.message()));
+            text.append(separator[0]).quote(entry.message());
             separator[0] = ",";
         });
-        text.write(this == MESSAGES ? "]" : "],\"next\":" + next);
-        text.append('}').flush();
+        text.append(this == MESSAGES ? "]" : "],\"next\":" + next);
+        text.append("}").flush();
     }
 
-    /** Adds server-sent events to a text. The id of each one is the offset before the client's next entry. */
-    record Events(StringBuilder text, boolean asJson) implements Cursor.Events {
+    /** Text that is made while it is written. */
+    interface Text {
+        void writeTo(TextOutput out) throws IOException;
+    }
+
+    /** Collects server-sent events. The id of each one is the offset before the client's next entry. */
+    record Events(List<Text> texts, boolean asJson) implements Cursor.Events, Text {
+
+        Events(boolean asJson) {
+            this(new ArrayList<>(), asJson);
+        }
+
+        @Override
+        public void writeTo(TextOutput out) throws IOException {
+            for (Text text : texts) {
+                text.writeTo(out);
+            }
+        }
 
         /**
          * A text without an entry, which shows that the connection works. Its event gives the client an id to resume
@@ -167,27 +193,34 @@ enum ReadFormat {
 
         @Override
         public void entry(Entry entry) {
-            text.append(event("entry", entry.offset(), EntryJson.of(entry, asJson)));
+            texts.add(out -> {
+                EntryJson.write(entry, asJson, out.append(head("entry", entry.offset())));
+                out.append(END_OF_EVENT);
+            });
         }
 
         @Override
         public void cut(long end) {
-            text.append(event("cut", end - 1, "{\"end\":" + end + "}"));
+            texts.add(out -> out.append(event("cut", end - 1, "{\"end\":" + end + "}")));
         }
 
         @Override
         public void trimmed(long start) {
-            text.append(event("trimmed", start - 1, "{\"start\":" + start + "}"));
+            texts.add(out -> out.append(event("trimmed", start - 1, "{\"start\":" + start + "}")));
         }
 
         @Override
         public void erased(long from) {
-            text.append(event("erased", from - 1, "{\"erased\":true,\"from\":" + from + "}"));
+            texts.add(out -> out.append(event("erased", from - 1, "{\"erased\":true,\"from\":" + from + "}")));
         }
 
         /** One event, whose data must be on one line. */
         private static String event(String name, long id, String data) {
-            return "event: " + name + "\nid: " + id + "\ndata: " + data + "\n\n";
+            return head(name, id) + data + END_OF_EVENT;
+        }
+
+        private static String head(String name, long id) {
+            return "event: " + name + "\nid: " + id + "\ndata: ";
         }
     }
 }

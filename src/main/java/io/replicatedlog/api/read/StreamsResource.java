@@ -30,6 +30,7 @@ import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.streams.StreamSummary;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -72,6 +73,9 @@ public class StreamsResource {
     @Inject
     private ReadAnswers answers;
 
+    @Inject
+    private ReadShares shares;
+
     @Context
     private HttpHeaders headers;
 
@@ -93,15 +97,21 @@ public class StreamsResource {
             @Suspended AsyncResponse suspended) {
         int most = (int) Query.number("limit", limit, ReadParameters.PAGE_ENTRIES, 1, ReadRequest.MAX_PAGE_ENTRIES);
         Rights rights = access.permit(request).rights();
+        ReadShare share = shares.of(request);
         answers.answer(
                 request,
                 suspended,
                 completedFuture(null),
-                () -> completedFuture(list(prefix == null ? "" : prefix, after == null ? "" : after, most, rights)));
+                () -> completedFuture(shares.read(
+                        share,
+                        () -> list(prefix == null ? "" : prefix, after == null ? "" : after, most, rights, share))));
     }
 
-    private Response list(String prefix, String after, int most, Rights rights) {
+    private Response list(String prefix, String after, int most, Rights rights, ReadShare share) {
         List<StreamSummary> found = new ReadableStreams(node.streams()::list, rights).list(prefix, after, most);
+        share.hold(ReadShare.sizeOf(
+                found.size(),
+                found.stream().mapToLong(one -> one.name().length()).sum()));
         List<StreamDocument> streams = found.stream()
                 .map(one -> new StreamDocument(one.name(), one.first(), one.last()))
                 .toList();

@@ -3,6 +3,7 @@ package io.replicatedlog.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.admin.ClusterDocuments.PrimaryDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.SlowNodeDocument;
 import io.replicatedlog.api.append.SampleCluster;
@@ -62,6 +63,6 @@ class ClusterStateTest {
                 .with(CommittedOffset.class, node.storage().committed())
                 .with(Log.class, node.storage().log())
                 .get(ClusterState.class)
-                .current(null);
+                .current(Permit.OPEN.caller());
     }
 }

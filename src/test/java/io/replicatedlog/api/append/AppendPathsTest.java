@@ -11,6 +11,7 @@ import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.api.append.SampleCluster.Fault;
 import io.replicatedlog.api.forward.AppendForwarder;
 import io.replicatedlog.api.forward.ForwardedRequest;
+import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Shutdown;
@@ -531,10 +532,11 @@ class AppendPathsTest {
 
     /** Each append counts as a hundredth of that, but all share one body. */
     @Test
-    void shouldHoldAppendsInAnEighthOfTheHeap() {
+    void shouldHoldAppendsInThreeQuartersOfTheHeapForClients() {
         start();
         cluster.pause(cluster.primary.config.electionTimeoutMs());
-        byte[] body = new byte[(int) (Runtime.getRuntime().maxMemory() / 8 / 100 / 2)];
+        byte[] body = new byte
+                [(int) (cluster.primary.beans.get(ClientHeap.class).budget().bytes() / 4 * 3 / 100 / 2)];
         Submission submission = new Submission(
                 new Submission.Sender(null, Permit.OPEN, Map.of(), SpanContext.getInvalid(), false, Optional.empty()),
                 AppendLine.readAll(request("appends", PLAIN, "").body(), cluster.primary.config),

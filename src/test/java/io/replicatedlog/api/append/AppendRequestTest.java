@@ -12,11 +12,14 @@ import io.replicatedlog.http.Requests;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.reading.EntryJson;
+import io.replicatedlog.reading.TextOutput;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfigReader;
 import io.replicatedlog.system.fixture.ApiDescription;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -188,8 +191,12 @@ class AppendRequestTest {
     }
 
     @Test
-    void shouldAcceptTheLinesThatAnotherLogReturned() {
-        String entry = EntryJson.of(new Entry(17, 3, 1_000, "", "copied"), false);
+    void shouldAcceptTheLinesThatAnotherLogReturned() throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        TextOutput text = new TextOutput(written);
+        EntryJson.write(new Entry(17, 3, 1_000, "", "copied"), false, text);
+        text.flush();
+        String entry = written.toString(UTF_8);
 
         assertThat(texts(lines(entry, null, null))).containsExactly("copied");
     }

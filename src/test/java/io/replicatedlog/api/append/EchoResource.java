@@ -4,8 +4,10 @@ import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.http.BodyReader;
+import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.primary.PendingAppends.Outcome;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
@@ -48,7 +50,8 @@ public class EchoResource {
         Runtime runtime = Runtime.getRuntime();
         reader = new BodyReader(
                 config.bounds().maxRequestBytes(),
-                runtime.maxMemory() / 4,
+                new HeapBudget(runtime.maxMemory() / 4),
+                ProblemType.OVERLOADED,
                 runtime.availableProcessors(),
                 10_000,
                 System::nanoTime);

@@ -10,6 +10,7 @@ import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Requests;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.time.ManualTime;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -34,7 +35,7 @@ class HeldAppendsTest implements HeldAppends.Node {
 
     private final ManualTime time = new ManualTime();
     private final Shutdown shutdown = new Shutdown();
-    private final HeldAppends held = new HeldAppends(this, 3, 100_000, time, time, shutdown);
+    private final HeldAppends held = new HeldAppends(this, 3, new HeapBudget(100_000), time, time, shutdown);
     private final List<Submission> attempts = new ArrayList<>();
 
     private Function<Submission, AppendResult> primary = any -> failed(ProblemType.PRIMARY_UNKNOWN);

@@ -9,6 +9,7 @@ import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Requests;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.time.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ class PartlyStoredListTest implements HeldAppends.Node {
             "log");
 
     private final ManualTime time = new ManualTime();
-    private final HeldAppends held = new HeldAppends(this, 3, 100_000, time, time, new Shutdown());
+    private final HeldAppends held = new HeldAppends(this, 3, new HeapBudget(100_000), time, time, new Shutdown());
     private final List<Submission> retries = new ArrayList<>();
 
     @Test

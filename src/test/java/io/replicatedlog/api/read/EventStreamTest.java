@@ -167,7 +167,16 @@ class EventStreamTest {
     private void openUntil(long first, Clock clock, long untilMs, OutputStream out) {
         Cursor cursor = node.reads.follow(node.wholeLog, first);
         EventStream.Node state = new EventStream.Node(readers::isClosed, () -> isLed, () -> lastContactMs);
-        new EventStream(cursor, false, state, clock, untilMs, out, Runnable::run, ends::incrementAndGet).run();
+        new EventStream(
+                        cursor,
+                        false,
+                        state,
+                        clock,
+                        untilMs,
+                        new EventStream.Client(out, () -> {}),
+                        Runnable::run,
+                        ends::incrementAndGet)
+                .run();
     }
 
     private void append(String... messages) {

@@ -73,19 +73,19 @@ public enum Csv {
                 || cell.isNumber() && QUANTITY.matcher(text).matches()) {
             return text.replace('.', decimalSign);
         }
-        return '"' + asText(text).replace("\"", "\"\"") + '"';
+        return '"' + asText(text, cell.length()).replace("\"", "\"\"") + '"';
     }
 
-    private static String asText(String text) {
+    private static String asText(String text, long length) {
         if (LIKE_A_NUMBER.matcher(text).matches()) {
             return "=\"" + text + '"';
         }
-        String shown = HIDDEN.matcher(text)
+        String shown = HIDDEN.matcher(text.substring(0, Math.min(text.length(), MAX_CELL_CHARS + 1)))
                 .replaceAll(hidden -> String.format(
                         Locale.ROOT, "\\\\u%04x", (int) hidden.group().charAt(0)));
         if (shown.length() > MAX_CELL_CHARS) {
             int end = Character.isLowSurrogate(shown.charAt(MAX_CELL_CHARS)) ? MAX_CELL_CHARS - 1 : MAX_CELL_CHARS;
-            shown = shown.substring(0, end) + " (cut; " + text.length() + " characters in all)";
+            shown = shown.substring(0, end) + " (cut; " + length + " characters in all)";
         }
         return FORMULA.matcher(shown).lookingAt() ? "'" + shown : shown;
     }

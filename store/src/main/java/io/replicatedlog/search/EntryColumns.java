@@ -7,8 +7,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -71,21 +69,41 @@ public record EntryColumns(List<String> fields, ZoneId zone) {
     }
 
     private static List<Cell> values(List<String> fields, String message) {
-        Map<Integer, List<JsonValues.Value>> found = fields.stream().allMatch(WHOLE::equals)
-                ? Map.of()
-                : JsonValues.at(fields, message).stream().collect(Collectors.groupingBy(JsonValues.Value::wanted));
+        List<Values> found = Stream.generate(Values::new).limit(fields.size()).toList();
+        boolean isJson = !fields.stream().allMatch(WHOLE::equals)
+                && JsonValues.find(
+                        fields, message, value -> found.get(value.wanted()).add(value));
         return IntStream.range(0, fields.size())
-                .mapToObj(i -> WHOLE.equals(fields.get(i)) ? Cell.of(message) : cell(found.getOrDefault(i, List.of())))
+                .mapToObj(i -> WHOLE.equals(fields.get(i))
+                        ? Cell.of(message)
+                        : isJson ? found.get(i).cell() : Cell.of(""))
                 .toList();
     }
 
-    /** A field that is an array or an object has all its values in one cell. */
-    private static Cell cell(List<JsonValues.Value> values) {
-        if (values.size() == 1 && values.get(0).member().isEmpty()) {
-            return new Cell(values.get(0).text(), values.get(0).isNumber());
+    /** A field that is an array or an object has all its values in one cell, as far as a cell can show them. */
+    private static final class Values {
+        private final StringBuilder text = new StringBuilder();
+        private JsonValues.Value only;
+        private long length;
+        private boolean isFirst = true;
+
+        private void add(JsonValues.Value value) {
+            only = isFirst && value.member().isEmpty() ? value : null;
+            append(isFirst ? "" : " | ");
+            append(value.member().isEmpty() ? "" : value.member() + ": ");
+            append(value.text());
+            isFirst = false;
         }
-        return Cell.of(values.stream()
-                .map(value -> value.member().isEmpty() ? value.text() : value.member() + ": " + value.text())
-                .collect(Collectors.joining(" | ")));
+
+        private void append(String part) {
+            text.append(part, 0, Math.min(part.length(), Csv.MAX_CELL_CHARS + 1 - text.length()));
+            length += part.length();
+        }
+
+        private Cell cell() {
+            return only == null
+                    ? new Cell(text.toString(), false, length)
+                    : new Cell(only.text(), only.isNumber(), length);
+        }
     }
 }

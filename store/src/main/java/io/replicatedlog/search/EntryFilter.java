@@ -3,6 +3,7 @@ package io.replicatedlog.search;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.syntax.StreamName;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -121,12 +122,12 @@ public final class EntryFilter {
     }
 
     private boolean hasValues(String message) {
-        int held = 0; // a bit for each condition
-        for (JsonValues.Value value : JsonValues.at(paths, message)) {
+        BitSet held = new BitSet();
+        boolean isJson = JsonValues.find(paths, message, value -> {
             if (value.member().isEmpty() && values.get(value.wanted()).matches(value)) {
-                held |= 1 << value.wanted();
+                held.set(value.wanted());
             }
-        }
-        return Integer.bitCount(held) == paths.size();
+        });
+        return isJson && held.cardinality() == paths.size();
     }
 }

@@ -6,11 +6,10 @@ import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParserFactory;
 import java.io.StringReader;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -54,32 +53,28 @@ public final class JsonValues {
 
     /** Returns whether a message is one JSON object or array, so that paths can find its values. */
     public static boolean isJson(String message) {
-        return parse(List.of(), message).isPresent();
+        return find(List.of(), message, value -> {});
     }
 
     /**
-     * The values in the order of the message. None unless the message {@link #isJson}.
+     * Passes on the values in the order of the message. A list of them could take a thousand times the message's memory.
      *
      * @param paths as {@link Accents#composed}
+     * @return whether the message {@link #isJson}; if not, the values do not count
      */
-    static List<Value> at(List<String> paths, String message) {
-        return parse(paths, message).orElse(List.of());
-    }
-
-    private static Optional<List<Value>> parse(List<String> paths, String message) {
+    static boolean find(List<String> paths, String message, Consumer<Value> found) {
         String json = (message.startsWith("\uFEFF") ? message.substring(1) : message).stripLeading();
         if (!json.startsWith("{") && !json.startsWith("[")) {
-            return Optional.empty();
+            return false;
         }
         try (JsonParser parser = PARSERS.createParser(new StringReader(json))) {
-            return read(parser, paths);
+            return read(parser, paths, found);
         } catch (JsonException e) {
-            return Optional.empty();
+            return false;
         }
     }
 
-    private static Optional<List<Value>> read(JsonParser parser, List<String> paths) {
-        List<Value> found = new ArrayList<>();
+    private static boolean read(JsonParser parser, List<String> paths, Consumer<Value> found) {
         StringBuilder path = new StringBuilder(); // each name has a dot behind it
         Deque<Integer> enclosing = new ArrayDeque<>(); // the lengths of the path
         while (parser.hasNext()) {
@@ -95,14 +90,15 @@ public final class JsonValues {
                 case VALUE_NULL -> {}
             }
             if (enclosing.size() > MAX_DEPTH) {
-                return Optional.empty();
+                return false;
             }
         }
-        return Optional.of(found);
+        return true;
     }
 
     private static void add(
-            List<String> paths, StringBuilder path, JsonParser parser, JsonParser.Event value, List<Value> found) {
+            List<String> paths, StringBuilder path, JsonParser parser, JsonParser.Event value, Consumer<Value> found) {
+        String text = null; // shared by all paths that have the value
         for (int i = 0; i < paths.size(); i++) {
             int length = paths.get(i).length();
             if (path.length() > length
@@ -110,10 +106,11 @@ public final class JsonValues {
                     && paths.get(i).equals(path.substring(0, length))) {
                 // Only the beginning of a long name, or each value of an array would copy all of it.
                 int end = Math.min(path.length() - 1, length + MAX_MEMBER_CHARS);
-                found.add(new Value(
+                text = text == null ? text(parser, value) : text;
+                found.accept(new Value(
                         i,
                         end > length ? path.substring(length + 1, end) : "",
-                        text(parser, value),
+                        text,
                         value == JsonParser.Event.VALUE_NUMBER));
             }
         }

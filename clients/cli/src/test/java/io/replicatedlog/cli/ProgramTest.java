@@ -396,18 +396,19 @@ class ProgramTest {
                         "{'start':5,'entries':5,'protect':['audit-*'],'consumers':['billing','mail'],'complete':true}");
 
         assertThat(run("trim", "5", "--dry-run").out())
-                .isEqualTo("Would delete " + selection + "; nothing was deleted\n" + effects);
+                .isEqualTo("Would delete " + selection + "; nothing was deleted\n" + effects
+                        + "This trim needs --force\n");
         assertThat(node.requests)
                 .filteredOn(request -> request.line().startsWith("POST"))
                 .singleElement()
                 .asString()
                 .contains("\"dryRun\":true");
-        assertThat(run("trim", "5"))
+        assertThat(run("trim", "5", "--force"))
                 .isEqualTo(new Result(0, "Deleted 5 entries. The log starts at offset 5\n", effects));
 
         in = new ByteArrayInputStream("n\n".getBytes(UTF_8));
         isTerminal = true;
-        assertThat(run("trim", "5").err()).startsWith(effects + "Delete " + selection + "? [y/N] ");
+        assertThat(run("trim", "5", "--force").err()).startsWith(effects + "Delete " + selection + "? [y/N] ");
     }
 
     @Test

@@ -13,12 +13,12 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.reading.TextOutput;
 import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.storage.BackupStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -99,7 +99,7 @@ public final class ReadServer implements AutoCloseable {
                     .read(source, request, Runnable::run, wait -> {})
                     .toCompletableFuture()
                     .join();
-            EntryJson.writePage(excerpt, false, new OutputStreamWriter(out, UTF_8));
+            EntryJson.writePage(excerpt, false, new TextOutput(out));
         }
     }
 

@@ -107,6 +107,15 @@ final class Wrk {
         return "wrk.method = 'POST'\nwrk.headers['Content-Type'] = 'application/json'\nwrk.body = [[" + json + "]]\n";
     }
 
+    /** Each connection posts the JSON after a random pause of this mean length, and so offers a load that does not depend on the others. */
+    static Result paced(String url, int connections, int seconds, String json, int pauseMs) {
+        return run(
+                url,
+                connections,
+                seconds,
+                posting(json) + "function delay() return math.random(0, " + 2 * pauseMs + ") end\n");
+    }
+
     /** Gets the same path repeatedly. */
     static Result get(String url, int connections, int seconds) {
         return run(url, connections, seconds, "wrk.method = 'GET'\n");

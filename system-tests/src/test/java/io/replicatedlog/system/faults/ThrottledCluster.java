@@ -175,6 +175,11 @@ public final class ThrottledCluster implements AutoCloseable {
         return token;
     }
 
+    /** A token of another client. */
+    public String tokenOf(String name, String role) {
+        return tokens.named(name, role);
+    }
+
     /** Accepts the certificates of the nodes. */
     public SSLContext trust() {
         return trust;

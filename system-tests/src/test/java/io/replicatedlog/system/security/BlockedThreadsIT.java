@@ -13,23 +13,21 @@ import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
+import io.replicatedlog.system.fixture.StalledClients;
 import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +36,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -334,27 +331,10 @@ class BlockedThreadsIT {
         connect(secondary, connections, request);
     }
 
-    /** Each connection sends the text, and then neither sends nor reads. */
-    private static void connect(Member node, int connections, String text) throws IOException {
-        ExecutorService senders = Executors.newCachedThreadPool();
-        HELD.add(senders::shutdownNow);
-        List<Socket> sockets = new ArrayList<>();
-        for (int i = 0; i < connections; i++) {
-            Socket plain = new Socket();
-            HELD.add(plain);
-            plain.setReceiveBufferSize(1_024);
-            plain.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()));
-            SSLSocket tls =
-                    (SSLSocket) cluster.trust.getSocketFactory().createSocket(plain, "localhost", node.port(), true);
-            tls.startHandshake();
-            sockets.add(tls);
-        }
-        for (Socket socket : sockets) {
-            senders.submit(() -> {
-                socket.getOutputStream().write(text.getBytes(UTF_8));
-                return null;
-            });
-        }
+    private static void connect(Member node, int connections, String text) {
+        StalledClients clients = new StalledClients(cluster.trust);
+        HELD.add(clients);
+        clients.connect(node.url(), connections, text);
     }
 
     private static String get(String path, String headers) {

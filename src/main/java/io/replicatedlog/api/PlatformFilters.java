@@ -1,7 +1,10 @@
 package io.replicatedlog.api;
 
 import io.replicatedlog.access.Rights;
+import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.metrics.HiddenNames;
+import io.replicatedlog.reading.TooManyReadersException;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
@@ -26,13 +29,17 @@ import java.lang.reflect.Method;
 import java.util.function.Function;
 
 /**
- * Applies this node's access control to {@code /metrics}, which a web application of the server serves. The Servlet API adds no filter to a
+ * Applies this node's access control and its budget of heap to {@code /metrics} and {@code /openapi}, which the server serves. The Servlet API adds no filter to a
  * running application, so this class calls Open Liberty's own objects, by reflection. If that fails, the node does not start.
  */
 @WebListener
-public class MetricsAccess implements ServletContextListener {
+public class PlatformFilters implements ServletContextListener {
 
-    private static final String PATH = "/metrics";
+    /** The heap of either response, with its copies. */
+    private static final long PAGE_BYTES = 2 << 20;
+
+    @Inject
+    private ClientHeap heap;
 
     /** The server creates this listener before the node has checked its settings. */
     @Inject
@@ -43,18 +50,25 @@ public class MetricsAccess implements ServletContextListener {
 
     @Override
     public void contextInitialized(ServletContextEvent started) {
-        ServletContext metrics = started.getServletContext().getContext(PATH);
-        if (metrics == null || !PATH.equals(metrics.getContextPath())) {
-            throw new IllegalStateException("The server has no application at " + PATH);
-        }
-        if (metrics.getAttribute(MetricsAccess.class.getName())
-                == null) { // dev mode starts this application again and again
-            add(metrics, new LocalHosts(config.get()), new NameFilter(access.optionalRights(), new HiddenNames()));
-            metrics.setAttribute(MetricsAccess.class.getName(), true);
-        }
+        ServletContext application = started.getServletContext();
+        add(
+                application,
+                "/metrics",
+                new LocalHosts(config.get()),
+                new LeaseFilter(heap.budget(), "metrics"),
+                new NameFilter(access.optionalRights(), new HiddenNames()));
+        add(application, "/openapi", new LeaseFilter(heap.budget(), "openapi"));
     }
 
-    private static void add(ServletContext context, Filter... filters) {
+    private static void add(ServletContext application, String path, Filter... filters) {
+        ServletContext context = application.getContext(path);
+        if (context == null || !path.equals(context.getContextPath())) {
+            throw new IllegalStateException("The server has no application at " + path);
+        }
+        if (context.getAttribute(PlatformFilters.class.getName()) != null) {
+            return; // dev mode starts this application again and again
+        }
+        context.setAttribute(PlatformFilters.class.getName(), true);
         try {
             Method create = context.getClass().getMethod("createFilterConfig", String.class);
             for (Filter filter : filters) {
@@ -70,7 +84,22 @@ public class MetricsAccess implements ServletContextListener {
             Object chain = context.getClass().getMethod("getFilterManager").invoke(context);
             chain.getClass().getMethod("init").invoke(chain);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot protect " + PATH + " in this version of Open Liberty", e);
+            throw new IllegalStateException("Cannot protect " + path + " in this version of Open Liberty", e);
+        }
+    }
+
+    /** The server builds the whole page for each request, and keeps it until the client has read it. */
+    private record LeaseFilter(HeapBudget heap, String owner) implements Filter {
+        @Override
+        public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+                throws IOException, ServletException {
+            try (HeapBudget.Lease lease = heap.lease(owner)) {
+                if (lease.resize(PAGE_BYTES)) {
+                    chain.doFilter(request, response);
+                } else {
+                    ProblemMapper.problem(TooManyReadersException.ofMemory()).writeTo((HttpServletResponse) response);
+                }
+            }
         }
     }
 

@@ -1,0 +1,144 @@
+package io.replicatedlog.reading;
+
+import io.replicatedlog.runtime.HeapBudget;
+import java.util.function.Supplier;
+
+/**
+ * One response's share of the node: the heap that it keeps until its client has read it, and its turns at the processors. Without room, it
+ * drops what it has read, waits, and begins again. It never shortens a page, which a client could take for the end of a stream.
+ *
+ * <p>Not thread-safe: the steps of a response do not overlap.
+ */
+public final class ReadShare {
+
+    /** A smaller response fits into the buffers of its connection, and needs no lease. So small reads pass whatever others hold. */
+    static final long FREE_BYTES = 32 << 10;
+
+    /** A client that does not read also blocks a thread, with its stack and its buffers outside the heap. */
+    static final long BLOCKED_BYTES = 256 << 10;
+
+    /** The objects of an entry beside its message. */
+    private static final long ENTRY_BYTES = 200;
+
+    /** The most that a read holds while it waits for its next slice, beside the pages that it has finished. */
+    private static final long PAUSED_BYTES = 4L * LogPages.PAGE_BYTES;
+
+    /** The wait for room before a response has begun, when the client can still be told to retry, and afterwards. */
+    private static final long FIRST_PATIENCE_MS = 2_000;
+
+    private static final long LATER_PATIENCE_MS = 20_000;
+
+    private final HeapBudget.Lease lease;
+    private final Runnable requireWanted;
+
+    /** The size of what the response keeps to its end. */
+    private long kept;
+
+    /** The size of what the running attempt has finished. */
+    private long read;
+
+    private boolean hasBegun;
+
+    /** Ends an attempt that needs more heap. */
+    private static final class NoRoom extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final long wanted;
+
+        private NoRoom(long wanted) {
+            super(null, null, false, false);
+            this.wanted = wanted;
+        }
+    }
+
+    /** @param requireWanted runs between the slices of a long read, and throws to end it */
+    public ReadShare(HeapBudget.Lease lease, Runnable requireWanted) {
+        this.lease = lease;
+        this.requireWanted = requireWanted;
+    }
+
+    /** The heap of entries in memory. A character can take two bytes. */
+    public static long sizeOf(long entries, long messageBytes) {
+        return entries * ENTRY_BYTES + 2 * messageBytes;
+    }
+
+    /**
+     * Reads in turns. The attempt reports its size with {@link #hold}, and is repeated if that has no room.
+     *
+     * @throws TooManyReadersException if there is no room in time
+     */
+    public <T> T read(Turns turns, Supplier<T> attempt) {
+        while (true) {
+            read = 0;
+            try {
+                T result = turns.take(lease.owner(), this::beforePause, attempt);
+                lease.resize(withOverhead(kept + read));
+                return result;
+            } catch (NoRoom none) {
+                lease.resize(withOverhead(kept));
+                await(
+                        read > 2L * LogPages.PAGE_BYTES
+                                ? 2 * none.wanted
+                                : none.wanted); // a page that grows may need still more
+            }
+        }
+    }
+
+    /** Notes the size of all that the running attempt has read. */
+    public void hold(long bytes) {
+        grow(kept + bytes);
+        read = bytes;
+    }
+
+    private void beforePause() {
+        requireWanted.run();
+        grow(kept + read + PAUSED_BYTES);
+    }
+
+    /** In steps, so that a page of many entries seldom needs the budget's lock. */
+    private void grow(long bytes) {
+        long wanted = withOverhead(bytes);
+        if (wanted > lease.bytes() && !lease.resize(wanted + FREE_BYTES)) {
+            throw new NoRoom(wanted + FREE_BYTES);
+        }
+    }
+
+    /**
+     * Keeps more heap to the end of the response.
+     *
+     * @throws TooManyReadersException if there is no room in time
+     */
+    public void keep(long bytes) {
+        await(withOverhead(kept + bytes));
+        kept += bytes;
+    }
+
+    /** Keeps what was read last to the end of the response. */
+    void keepLast() {
+        kept += read;
+        read = 0;
+    }
+
+    /** Notes that the response begins, and keeps what was read last. */
+    public void begin() {
+        keepLast();
+        hasBegun = true;
+    }
+
+    /** Notes that all that was read has been sent. */
+    public void sent() {
+        read = 0;
+        lease.resize(withOverhead(kept));
+    }
+
+    private void await(long wanted) {
+        if (!lease.resize(wanted, hasBegun ? LATER_PATIENCE_MS : FIRST_PATIENCE_MS)) {
+            throw TooManyReadersException.ofMemory();
+        }
+    }
+
+    /** The lease for a response that keeps so many bytes on the heap. */
+    public static long withOverhead(long bytes) {
+        return bytes <= FREE_BYTES ? 0 : bytes + BLOCKED_BYTES;
+    }
+}

@@ -1,0 +1,112 @@
+package io.replicatedlog.reading;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.InMemoryLog;
+import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.runtime.HeapBudget;
+import io.replicatedlog.search.EntryFilter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A log of twelve large messages and a small one, which is read within a budget of heap. */
+class SharedSourceTest {
+
+    private static final int LARGE = 12;
+    private static final int MESSAGE_BYTES = 1 << 20;
+
+    private final InMemoryLog log = new InMemoryLog(64 << 20);
+    private final SampleReads node = new SampleReads(log);
+    private final HeapBudget budget = new HeapBudget(1 << 30);
+    private final HeapBudget.Lease others = budget.lease("others");
+
+    SharedSourceTest() {
+        byte[] large = "x".repeat(MESSAGE_BYTES).getBytes(UTF_8);
+        for (int i = 0; i < LARGE; i++) {
+            log.append(1, 0, RecordFormat.label("", "s"), List.of(large));
+        }
+        node.commit(1, "s");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "prefix", "stream", "search"})
+    void shouldReadTheSameAsWithoutABudget(String kind) throws IOException {
+        for (boolean isPage : List.of(true, false)) {
+            for (long limit : List.of(1L, 5L, 1_000L)) {
+                assertThat(offsets(shared(kind), 0, limit, isPage)).isEqualTo(offsets(source(kind), 0, limit, isPage));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "prefix", "stream", "search"})
+    void shouldCountEveryEntryThatAResponseKeeps(String kind) {
+        Excerpt page = node.read(shared(kind), new ReadRequest(0, 1_000, true, 0, TimeRange.ALL))
+                .join();
+        long forwards = budget.held();
+        NewestFirst back = node.reads.readNewest(shared(kind), Long.MAX_VALUE, 1_000, TimeRange.ALL);
+
+        assertThat(forwards).isGreaterThan((long) page.first().entries().size() * MESSAGE_BYTES);
+        assertThat(budget.held() - forwards).isGreaterThan((long) back.entries().size() * MESSAGE_BYTES);
+    }
+
+    @Test
+    void shouldRejectALargeReadButServeASmallOneWhileOthersHoldEverything() throws IOException {
+        others.resize(budget.bytes());
+
+        assertThatThrownBy(() -> offsets(shared("stream"), 0, 1, true))
+                .satisfiesAnyOf(
+                        failure -> assertThat(failure).isInstanceOf(TooManyReadersException.class),
+                        failure -> assertThat(failure).hasCauseInstanceOf(TooManyReadersException.class));
+        assertThat(offsets(shared("stream"), LARGE, 1, true)).containsExactly((long) LARGE);
+    }
+
+    @Test
+    void shouldWaitForRoomInsteadOfShorteningAPage() throws Exception {
+        others.resize(budget.bytes() - 3 * MESSAGE_BYTES);
+        FutureTask<List<Long>> read = new FutureTask<>(() -> offsets(shared("stream"), 0, 5, true));
+        Thread reader = new Thread(read);
+        reader.start();
+        await().pollDelay(0, TimeUnit.SECONDS)
+                .pollInterval(1, TimeUnit.MILLISECONDS)
+                .until(() -> reader.getState() == Thread.State.TIMED_WAITING);
+
+        others.close();
+
+        assertThat(read.get(1, TimeUnit.MINUTES)).containsExactly(0L, 1L, 2L, 3L, 4L);
+    }
+
+    private SharedSource shared(String kind) {
+        Turns turns = new Turns(1, node.time);
+        return new SharedSource(source(kind), new ReadShare(budget.lease("reader"), () -> {}), turns, turns);
+    }
+
+    private EntrySource source(String kind) {
+        EntryFilter all = EntryFilter.of(List.of(), List.of(), Optional.empty(), false);
+        return switch (kind) {
+            case "log" -> node.wholeLog;
+            case "prefix" -> node.streams.withPrefix("s", all);
+            case "stream" -> node.streams.named("s", all);
+            default -> node.streams.matching(EntryFilter.of(List.of(), List.of("x"), Optional.empty(), false));
+        };
+    }
+
+    private List<Long> offsets(EntrySource source, long from, long limit, boolean isPage) throws IOException {
+        List<Entry> entries = new ArrayList<>();
+        node.read(source, new ReadRequest(from, limit, isPage, 0, TimeRange.ALL))
+                .join()
+                .read(entries::add);
+        return entries.stream().map(Entry::offset).toList();
+    }
+}
