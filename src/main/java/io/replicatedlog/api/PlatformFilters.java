@@ -1,7 +1,6 @@
 package io.replicatedlog.api;
 
 import io.replicatedlog.access.Rights;
-import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.metrics.HiddenNames;
 import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.runtime.HeapBudget;
@@ -29,7 +28,7 @@ import java.lang.reflect.Method;
 import java.util.function.Function;
 
 /**
- * Applies this node's access control and its budget of heap to {@code /metrics} and {@code /openapi}, which the server serves. The Servlet API adds no filter to a
+ * Applies this node's access control and a budget of heap to {@code /metrics} and {@code /openapi}, which the server serves. The Servlet API adds no filter to a
  * running application, so this class calls Open Liberty's own objects, by reflection. If that fails, the node does not start.
  */
 @WebListener
@@ -38,8 +37,8 @@ public class PlatformFilters implements ServletContextListener {
     /** The heap of either response, with its copies. */
     private static final long PAGE_BYTES = 2 << 20;
 
-    @Inject
-    private ClientHeap heap;
+    /** Apart from that for clients, so that monitoring works under overload. */
+    private final HeapBudget heap = new HeapBudget(16 * PAGE_BYTES);
 
     /** The server creates this listener before the node has checked its settings. */
     @Inject
@@ -55,9 +54,9 @@ public class PlatformFilters implements ServletContextListener {
                 application,
                 "/metrics",
                 new LocalHosts(config.get()),
-                new LeaseFilter(heap.budget(), "metrics"),
+                new LeaseFilter(heap, "metrics"),
                 new NameFilter(access.optionalRights(), new HiddenNames()));
-        add(application, "/openapi", new LeaseFilter(heap.budget(), "openapi"));
+        add(application, "/openapi", new LeaseFilter(heap, "openapi"));
     }
 
     private static void add(ServletContext application, String path, Filter... filters) {

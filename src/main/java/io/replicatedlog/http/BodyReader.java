@@ -1,5 +1,6 @@
 package io.replicatedlog.http;
 
+import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.BodyHeap;
 import java.io.IOException;
@@ -109,12 +110,31 @@ public final class BodyReader {
      * @throws BadRequestProblem as for JSON
      */
     public <T> T read(InputStream body, Cost cost, Function<byte[], T> parse) throws IOException {
-        return read(body, maxBytes, cost, parse);
+        return read(body, maxBytes, reserve(0), cost, parse);
     }
 
-    /** @param limitBytes of this body */
-    <T> T read(InputStream body, int limitBytes, Cost cost, Function<byte[], T> parse) throws IOException {
-        try (HeapBudget.Lease held = heap.lease("bodies")) {
+    int maxBytes() {
+        return maxBytes;
+    }
+
+    /**
+     * The heap for a body of this length, and for the thread that reads it.
+     *
+     * @throws BadRequestProblem if that much is not free
+     */
+    HeapBudget.Lease reserve(long announcedBytes) {
+        HeapBudget.Lease held = heap.lease("bodies");
+        hold(held, ReadShare.withOverhead(announcedBytes), 0);
+        return held;
+    }
+
+    /**
+     * @param limitBytes of this body
+     * @param held from {@link #reserve}; this method closes it
+     */
+    <T> T read(InputStream body, int limitBytes, HeapBudget.Lease held, Cost cost, Function<byte[], T> parse)
+            throws IOException {
+        try (held) {
             return parse(readAll(body, limitBytes, held), cost, parse);
         } catch (SocketTimeoutException e) {
             throw tooSlow();
@@ -154,7 +174,7 @@ public final class BodyReader {
                 full.add(buffer);
                 int next = Math.min(Math.max(FIRST_BYTES, length), MAX_BUFFER_BYTES);
                 next = Math.min(next, limitBytes + 1 - length);
-                if (length + next > TINY_BYTES) {
+                if (length + next > Math.max(TINY_BYTES, held.bytes())) {
                     hold(held, length + next, 0);
                 }
                 buffer = new byte[next];
@@ -162,6 +182,7 @@ public final class BodyReader {
             }
             int more = body.read(buffer, filled, buffer.length - filled);
             if (more < 0) {
+                held.resize(Math.min(held.bytes(), length));
                 return join(full, buffer, filled, length);
             }
             filled += more;
@@ -219,7 +240,6 @@ public final class BodyReader {
         if (body.length <= TINY_BYTES) {
             return parse.apply(body); // does not wait for the parsers of large bodies
         }
-        parsers.acquireUninterruptibly();
         try (HeapBudget.Lease held = heap.lease("parsers")) { // another owner, so that waiting bodies leave it room
             if (body.length > SMALL_BYTES && !holdMost(cost.most().applyAsLong(body.length), held)) {
                 long needed = cost.exact().applyAsLong(body);
@@ -231,9 +251,12 @@ public final class BodyReader {
                 }
                 hold(held, needed, patienceMs);
             }
-            return parse.apply(body);
-        } finally {
-            parsers.release();
+            parsers.acquireUninterruptibly(); // only now, so that a wait for heap keeps no other body from its parser
+            try {
+                return parse.apply(body);
+            } finally {
+                parsers.release();
+            }
         }
     }
 }

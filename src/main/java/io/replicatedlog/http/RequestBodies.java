@@ -82,12 +82,23 @@ public class RequestBodies {
      * @throws BadRequestProblem if the body is refused, or too many bodies are being read
      */
     public <T> CompletionStage<T> read(InputStream body, Function<byte[], T> parse) throws IOException {
-        return read(() -> clients.read(body, parse));
+        return read(body, 0, parse);
+    }
+
+    /**
+     * As {@link #read}, for a body that may be large.
+     *
+     * @param announcedBytes by the request; negative if it has no length
+     */
+    public <T> CompletionStage<T> read(InputStream body, long announcedBytes, Function<byte[], T> parse)
+            throws IOException {
+        return read(clients, body, announcedBytes, clients.maxBytes(), BodyReader.Cost.OF_JSON, parse);
     }
 
     /** As {@link #read}, with another limit, for a parser that takes the heap for its results from a {@link #lease}. */
-    public <T> CompletionStage<T> read(InputStream body, int maxBytes, Function<byte[], T> parse) throws IOException {
-        return read(() -> clients.read(body, maxBytes, BodyReader.Cost.NONE, parse));
+    public <T> CompletionStage<T> read(InputStream body, long announcedBytes, int maxBytes, Function<byte[], T> parse)
+            throws IOException {
+        return read(clients, body, announcedBytes, maxBytes, BodyReader.Cost.NONE, parse);
     }
 
     /** An empty share of the heap for clients' bodies. */
@@ -97,43 +108,44 @@ public class RequestBodies {
 
     /** As {@link #read}, for the JSON of another node. */
     public <T> CompletionStage<T> readCall(InputStream body, Function<byte[], T> parse) throws IOException {
-        return read(() -> nodes.read(body, parse));
+        return read(nodes, body, 0, nodes.maxBytes(), BodyReader.Cost.OF_JSON, parse);
     }
 
     /** As {@link #readCall}, for records, which are parsed without copying. */
     public <T> CompletionStage<T> readRecords(InputStream body, Function<byte[], T> parse) throws IOException {
-        return read(() -> nodes.read(body, BodyReader.Cost.NONE, parse));
+        return read(nodes, body, 0, nodes.maxBytes(), BodyReader.Cost.NONE, parse);
     }
 
-    /** Reads and parses a body on the calling thread. */
-    @FunctionalInterface
-    private interface Reading<T> {
-        T read() throws IOException;
-    }
-
-    private <T> CompletionStage<T> read(Reading<T> reading) throws IOException {
-        if (!atOnce.tryAcquire()) {
-            return readAside(reading);
+    private <T> CompletionStage<T> read(
+            BodyReader reader,
+            InputStream body,
+            long announcedBytes,
+            int maxBytes,
+            BodyReader.Cost cost,
+            Function<byte[], T> parse)
+            throws IOException {
+        if (atOnce.tryAcquire()) {
+            try {
+                return CompletableFuture.completedFuture(reader.read(body, maxBytes, reader.reserve(0), cost, parse));
+            } finally {
+                atOnce.release();
+            }
         }
-        try {
-            return CompletableFuture.completedFuture(reading.read());
-        } finally {
-            atOnce.release();
-        }
-    }
-
-    private <T> CompletionStage<T> readAside(Reading<T> reading) {
+        // Hundreds of threads that receive bodies without room would take the processors from heartbeats.
+        HeapBudget.Lease held = reader.reserve(Math.min(announcedBytes, maxBytes));
         CompletableFuture<T> made = new CompletableFuture<>();
+        Runnable reading = () -> {
+            try {
+                made.complete(reader.read(body, maxBytes, held, cost, parse));
+            } catch (IOException | RuntimeException | Error e) {
+                BrokenClasses.check(e);
+                made.completeExceptionally(e);
+            }
+        };
         try {
-            threads.bodies().execute(() -> {
-                try {
-                    made.complete(reading.read());
-                } catch (IOException | RuntimeException | Error e) {
-                    BrokenClasses.check(e);
-                    made.completeExceptionally(e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
+            threads.bodies().execute(reading);
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // the system has no thread
+            held.close();
             throw new BadRequestProblem(
                     ProblemType.OVERLOADED, "This node is reading too many request bodies; retry later");
         }

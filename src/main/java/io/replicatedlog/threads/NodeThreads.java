@@ -60,6 +60,9 @@ public class NodeThreads implements Executor, Scheduler {
      */
     private ScheduledThreadPoolExecutor timer;
 
+    /** Resizes the pools. Not the timer, because starting many threads on a busy machine would hold up heartbeats. */
+    private ScheduledThreadPoolExecutor sizer;
+
     private ThreadPoolExecutor tasks;
     private ThreadPoolExecutor answering;
     private ThreadPoolExecutor bodies;
@@ -98,7 +101,8 @@ public class NodeThreads implements Executor, Scheduler {
         pools.add(new ElasticPool("tasks", () -> tasks, few, MAX_THREADS));
         serverPool = ServerPool.behind(executor);
         serverPool.ifPresent(server -> pools.add(new ElasticPool("requests", server, few, MAX_THREADS)));
-        schedule(0, () -> look(pools));
+        sizer = new ScheduledThreadPoolExecutor(1, threadFactory, new ThreadPoolExecutor.DiscardPolicy());
+        sizer.execute(() -> look(pools));
     }
 
     /** Not a managed thread, because those run no task until the application has started. */
@@ -124,7 +128,7 @@ public class NodeThreads implements Executor, Scheduler {
         for (ElasticPool pool : pools) {
             nextMs = Math.min(nextMs, pool.look());
         }
-        schedule(nextMs, () -> look(pools));
+        sizer.schedule(() -> look(pools), nextMs, MILLISECONDS);
     }
 
     /** The pool of the server's own threads; empty in an unknown version of the server. */
@@ -139,6 +143,7 @@ public class NodeThreads implements Executor, Scheduler {
 
     @PreDestroy
     void stop() {
+        sizer.shutdownNow();
         bodies.shutdownNow();
         lookingUp.shutdownNow();
         reading.shutdownNow().forEach(answers::execute); // the remaining tasks end their streams

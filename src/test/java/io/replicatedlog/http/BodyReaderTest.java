@@ -138,6 +138,18 @@ class BodyReaderTest {
     }
 
     @Test
+    void shouldRefuseAnAnnouncedBodyWithoutRoomBeforeItIsRead() throws IOException {
+        HeapBudget heap = new HeapBudget(4_000_000);
+        BodyReader tight = new BodyReader(3_000_000, heap, ProblemType.OVERLOADED, 1, 0, now::get);
+        HeapBudget.Lease first = tight.reserve(2_000_000);
+
+        refuses(ProblemType.OVERLOADED, () -> tight.reserve(2_000_000));
+        assertThat(tight.reserve(10_000).bytes()).isZero();
+        tight.read(new ByteArrayInputStream(new byte[2_000_000]), 3_000_000, first, BodyReader.Cost.NONE, UNCHANGED);
+        assertThat(heap.held()).isZero();
+    }
+
+    @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldReadASmallBodyWhileLargeOnesHaveAllMemoryAndParsers() throws IOException {
         BodyReader full = new BodyReader(MAX_BYTES, new HeapBudget(MAX_BYTES), ProblemType.OVERLOADED, 1, 0, now::get);

@@ -23,6 +23,9 @@ public final class ReadShare {
     /** The most that a read holds while it waits for its next slice, beside the pages that it has finished. */
     private static final long PAUSED_BYTES = 4L * LogPages.PAGE_BYTES;
 
+    /** Enough for a page that ends with a message of 1 MiB. */
+    private static final long MAX_SPARE_BYTES = 3 << 20;
+
     /** The wait for room before a response has begun, when the client can still be told to retry, and afterwards. */
     private static final long FIRST_PATIENCE_MS = 2_000;
 
@@ -36,6 +39,9 @@ public final class ReadShare {
 
     /** The size of what the running attempt has finished. */
     private long read;
+
+    /** The room for each page after the first. */
+    private long spare;
 
     private boolean hasBegun;
 
@@ -71,11 +77,12 @@ public final class ReadShare {
         while (true) {
             read = 0;
             try {
-                T result = turns.take(lease.owner(), this::beforePause, attempt);
-                lease.resize(withOverhead(kept + read));
+                T result = turns.take(lease.owner(), this::mayPause, attempt);
+                lease.resize(leaseFor(read));
                 return result;
             } catch (NoRoom none) {
-                lease.resize(withOverhead(kept));
+                spare = hasBegun ? spare : 0;
+                lease.resize(leaseFor(0));
                 await(
                         read > 2L * LogPages.PAGE_BYTES
                                 ? 2 * none.wanted
@@ -86,18 +93,33 @@ public final class ReadShare {
 
     /** Notes the size of all that the running attempt has read. */
     public void hold(long bytes) {
-        grow(kept + bytes);
+        grow(leaseFor(bytes));
         read = bytes;
     }
 
-    private void beforePause() {
+    /**
+     * As {@link #hold}, for a page that others may follow. The room for those is taken together with the first one. Otherwise responses
+     * that have begun could fill the budget, and all wait for each other.
+     */
+    void holdPage(long bytes) {
+        if (!hasBegun) {
+            spare = bytes <= FREE_BYTES ? 0 : Math.min(bytes + bytes / 8, MAX_SPARE_BYTES);
+        }
+        hold(bytes);
+    }
+
+    private long leaseFor(long readBytes) {
+        return withOverhead(kept + (hasBegun ? Math.max(readBytes, spare) : readBytes + spare));
+    }
+
+    /** Without room for a pause, the read keeps its turn. So a small one passes however long it scans. */
+    private boolean mayPause() {
         requireWanted.run();
-        grow(kept + read + PAUSED_BYTES);
+        return lease.resize(Math.max(lease.bytes(), leaseFor(read + PAUSED_BYTES)));
     }
 
     /** In steps, so that a page of many entries seldom needs the budget's lock. */
-    private void grow(long bytes) {
-        long wanted = withOverhead(bytes);
+    private void grow(long wanted) {
         if (wanted > lease.bytes() && !lease.resize(wanted + FREE_BYTES)) {
             throw new NoRoom(wanted + FREE_BYTES);
         }
@@ -119,16 +141,22 @@ public final class ReadShare {
         read = 0;
     }
 
-    /** Notes that the response begins, and keeps what was read last. */
-    public void begin() {
+    /**
+     * Notes that the response begins, and keeps what was read last.
+     *
+     * @param hasMore whether it will read further pages
+     */
+    public void begin(boolean hasMore) {
         keepLast();
         hasBegun = true;
+        spare = hasMore ? spare : 0;
+        lease.resize(leaseFor(0));
     }
 
     /** Notes that all that was read has been sent. */
     public void sent() {
         read = 0;
-        lease.resize(withOverhead(kept));
+        lease.resize(leaseFor(0));
     }
 
     private void await(long wanted) {

@@ -47,7 +47,7 @@ public record SharedSource(EntrySource source, ReadShare share, Turns turns, Tur
     }
 
     private Page held(Page page) {
-        share.hold(ReadShare.sizeOf(page.entries().size(), page.bytes()));
+        share.holdPage(ReadShare.sizeOf(page.entries().size(), page.bytes()));
         return page;
     }
 

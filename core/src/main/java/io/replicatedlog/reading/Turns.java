@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -30,20 +31,21 @@ public final class Turns {
 
     private final class Turn {
         private final String owner;
-        private final Runnable beforePause;
+        private final BooleanSupplier mayPause;
         private long sinceMs = clock.nowMs();
 
-        private Turn(String owner, Runnable beforePause) {
+        private Turn(String owner, BooleanSupplier mayPause) {
             this.owner = owner;
-            this.beforePause = beforePause;
+            this.mayPause = mayPause;
         }
 
         private void passIfOver() {
             if (clock.nowMs() - sinceMs >= SLICE_MS) {
-                beforePause.run();
-                CompletableFuture<Void> next = enter(owner);
-                leave(owner);
-                next.join();
+                if (mayPause.getAsBoolean()) {
+                    CompletableFuture<Void> next = enter(owner);
+                    leave(owner);
+                    next.join();
+                }
                 sinceMs = clock.nowMs();
             }
         }
@@ -57,11 +59,11 @@ public final class Turns {
     /**
      * Waits for a turn, and works on the calling thread.
      *
-     * @param beforePause runs at the end of each slice, and may throw to end the work
+     * @param mayPause asked at the end of each slice, and may throw to end the work
      */
-    public <T> T take(String owner, Runnable beforePause, Supplier<T> work) {
+    public <T> T take(String owner, BooleanSupplier mayPause, Supplier<T> work) {
         enter(owner).join();
-        CURRENT.set(new Turn(owner, beforePause));
+        CURRENT.set(new Turn(owner, mayPause));
         try {
             return work.get();
         } finally {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -85,6 +86,38 @@ class SharedSourceTest {
         others.close();
 
         assertThat(read.get(1, TimeUnit.MINUTES)).containsExactly(0L, 1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    @Timeout(15)
+    void shouldFinishAResponseThatHasBegunWhateverOthersTake() throws IOException {
+        SharedSource source = shared("log");
+        Excerpt lines = node.read(source, new ReadRequest(0, 1_000, false, 0, TimeRange.ALL))
+                .join();
+        source.share().begin(true);
+        List<Entry> entries = new ArrayList<>();
+
+        lines.read(entry -> {
+            entries.add(entry);
+            others.resize(others.bytes() + budget.bytes() - budget.held());
+        });
+
+        assertThat(entries).hasSize(LARGE + 1);
+    }
+
+    @Test
+    void shouldFinishALongScanForLittleWhileOthersHoldEverything() {
+        others.resize(budget.bytes());
+        ReadShare share = new ReadShare(budget.lease("reader"), () -> {});
+
+        String found = share.read(new Turns(1, node.time), () -> {
+            node.time.advance(Turns.SLICE_MS);
+            Turns.pass();
+            share.holdPage(1_000);
+            return "little";
+        });
+
+        assertThat(found).isEqualTo("little");
     }
 
     private SharedSource shared(String kind) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.time.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,9 +21,9 @@ class TurnsTest {
     @Test
     void shouldLetOwnersAlternateHoweverManyReadsEachHas() throws InterruptedException {
         List<Thread> reads = new ArrayList<>();
-        turns.take("first", () -> {}, () -> {
+        turns.take("first", () -> true, () -> {
             for (String owner : List.of("a", "a", "a", "a", "b")) {
-                Thread read = new Thread(() -> turns.take(owner, () -> {}, () -> work(owner, 3)));
+                Thread read = new Thread(() -> turns.take(owner, () -> true, () -> work(owner, 3)));
                 read.start();
                 await().until(() -> read.getState() == Thread.State.WAITING);
                 reads.add(read);
@@ -38,12 +39,12 @@ class TurnsTest {
 
     @Test
     void shouldFreeTheTurnOfAReadThatIsNoLongerWanted() {
-        Runnable leave = () -> {
+        BooleanSupplier leave = () -> {
             throw new IllegalStateException("the client has left");
         };
 
         assertThatThrownBy(() -> turns.take("a", leave, () -> work("a", 3))).hasMessage("the client has left");
-        turns.take("b", () -> {}, () -> work("b", 2));
+        turns.take("b", () -> true, () -> work("b", 2));
 
         assertThat(slices).hasToString("abb");
     }

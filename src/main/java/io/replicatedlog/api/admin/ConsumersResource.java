@@ -282,7 +282,7 @@ public class ConsumersResource {
     private CompletionStage<Response> post(
             HttpHeaders headers, String path, InputStream body, Function<byte[], Work> parse) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
-        return answer(bodies.read(body, MAX_BODY_BYTES, bytes -> bytes).thenCompose(bytes -> {
+        return answer(bodies.read(body, 0, MAX_BODY_BYTES, bytes -> bytes).thenCompose(bytes -> {
             Work work = parse.apply(bytes);
             return toPrimary.send(request, "POST", path, bytes, () -> response(work));
         }));

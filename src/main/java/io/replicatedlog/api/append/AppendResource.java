@@ -123,7 +123,7 @@ public class AppendResource {
             AppendCondition condition = condition(headers, stream);
             BodyFormat format = formats.of(headers.getMediaType());
             Map<String, List<String>> forwarded = forwarded(headers);
-            return bodies.read(body, bytes -> {
+            return bodies.read(body, http.getContentLengthLong(), bytes -> {
                 Item item = Item.decoded(() ->
                         format.decode(bytes, query, config).to(stream, expected).with(condition));
                 return new Submission(sender, List.of(item), false, () -> new ForwardedRequest(path, forwarded, bytes));

@@ -71,7 +71,9 @@ public class AppendsResource {
         Sender sender = Sender.of(headers, http, access);
         Map<String, List<String>> forwarded = AppendResource.forwarded(headers);
         HeapBudget.Lease lease = heap.forResponse(http, sender.permit().caller().name());
-        return appends.answer(sender, () -> bodies.read(body, bytes -> decode(bytes, sender, forwarded, lease)));
+        return appends.answer(
+                sender,
+                () -> bodies.read(body, http.getContentLengthLong(), bytes -> decode(bytes, sender, forwarded, lease)));
     }
 
     @POST
@@ -87,7 +89,10 @@ public class AppendsResource {
         HeapBudget.Lease lease = heap.forResponse(http, sender.permit().caller().name());
         return appends.answer(
                         sender,
-                        () -> bodies.read(body, bytes -> decode(AppendArrays.toLines(bytes), sender, forwarded, lease)))
+                        () -> bodies.read(
+                                body,
+                                http.getContentLengthLong(),
+                                bytes -> decode(AppendArrays.toLines(bytes), sender, forwarded, lease)))
                 .thenApply(AppendArrays::toArray);
     }
 

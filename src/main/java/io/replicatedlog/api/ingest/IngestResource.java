@@ -281,7 +281,7 @@ public class IngestResource {
                 .map(names -> KeptHeaders.of(names, request.headers()::getRequestHeader));
         heap.add(REQUEST_BYTES, 0);
         try {
-            return bodies.read(request.body(), MAX_BYTES, bytes -> {
+            return bodies.read(request.body(), request.http().getContentLengthLong(), MAX_BYTES, bytes -> {
                 LongConsumer reserve = more -> heap.add(more, bytes.length);
                 EventParts collected = new EventParts(config.bounds(), frameBytes, reserve);
                 Events events = new Events(collected, keepsInvalid, kept, reserve);

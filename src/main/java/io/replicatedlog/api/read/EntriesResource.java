@@ -206,7 +206,7 @@ public class EntriesResource {
         }
         Entry entry = found.iterator().next();
         permit.require(permit.rights().reads(entry.stream()), Rights.READER); // a limited role would name the stream
-        share.hold(ReadShare.sizeOf(1, found.sizeInBytes()));
+        share.hold(ReadShare.sizeOf(1, 2L * found.sizeInBytes())); // with its JSON
         Integer acks = node.primaryLog().isEstablished() ? node.pending().count(entry.offset()) : null;
         EntryDocument document = new EntryDocument(
                 entry.offset(),

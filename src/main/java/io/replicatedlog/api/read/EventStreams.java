@@ -59,7 +59,7 @@ class EventStreams {
         long forMs = permit.leftMs();
         boolean asJson = given.asJson();
         SharedSource limited = shares.of(suspended, source, given, () -> false); // the stream's heartbeats notice that
-        limited.share().begin();
+        limited.share().begin(true);
         Cursor cursor = node.logReads()
                 .follow(limited, given.times().from(node.storage().log(), from, source.end()));
         Optional<LastEntry> last = LastEntries.of(suspended);

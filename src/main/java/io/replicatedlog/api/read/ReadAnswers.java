@@ -104,7 +104,7 @@ class ReadAnswers {
                     .read(source, read, threads::writeToReader, watch)
                     .thenApply(excerpt -> {
                         checkLog.run();
-                        source.share().begin();
+                        source.share().begin(excerpt.first().next() < excerpt.until());
                         return responses.apply(excerpt);
                     });
         });

@@ -203,7 +203,12 @@ public final class SampleServer {
     }
 
     private Object ofServlet(String method, Object name) {
-        return "getRemotePort".equals(method) ? (Object) 1 : "getHeader".equals(method) ? header(name) : "127.0.0.1";
+        return switch (method) {
+            case "getRemotePort" -> 1;
+            case "getContentLengthLong" -> (long) request.body().length;
+            case "getHeader" -> header(name);
+            default -> "127.0.0.1";
+        };
     }
 
     private String header(Object name) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -29,13 +30,16 @@ import javax.net.ssl.SSLContext;
  * @param token for clusters that require authentication
  * @param tls empty for the authorities of Java
  * @param isConfirmed whether a majority must confirm the end; otherwise the backup has what the node knows to be committed
- * @param timeout for connecting, and for each read
+ * @param timeout for connecting, for each read, and for retries while the node is overloaded
  */
 public record BackupSource(
         URI url, Optional<String> token, Optional<SSLContext> tls, boolean isConfirmed, Duration timeout) {
 
     /** The places where a command takes the trusted authorities. */
     public static final String AUTHORITIES = "--cacert or REPLICATEDLOG_CACERT";
+
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     /** The date of a response has whole seconds, and a server may cache it for another one. */
     private static final long DATE_LAG_MS = 2_000;
@@ -77,6 +81,19 @@ public record BackupSource(
      * @throws IOException if the node refuses or does not answer; the message gives the reason and the remedy
      */
     InputStream open(Optional<Content> before) throws IOException {
+        long untilNs = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            NodeCall call = request(before);
+            int status = status(call);
+            if (status != TOO_MANY_REQUESTS || System.nanoTime() - untilNs > 0) {
+                return body(call, status, before);
+            }
+            call.close();
+            LockSupport.parkNanos(RETRY_AFTER.toNanos());
+        }
+    }
+
+    private NodeCall request(Optional<Content> before) throws IOException {
         String path = "/api/v1/backup"
                 + before.map(content -> "?from=" + content.end()).orElse("");
         NodeCall call = call(isConfirmed ? path : path + (before.isEmpty() ? "?" : "&") + "level=committed");
@@ -86,11 +103,10 @@ public record BackupSource(
                     LastEntry.HEADER,
                     new LastEntry(before.get().end() - 1, before.get().lastEpoch()).toString());
         }
-        return body(call, before);
+        return call;
     }
 
-    private InputStream body(NodeCall call, Optional<Content> before) throws IOException {
-        int status = status(call);
+    private InputStream body(NodeCall call, int status, Optional<Content> before) throws IOException {
         if (status != HttpURLConnection.HTTP_OK) {
             try (call) {
                 String answer = status >= HttpURLConnection.HTTP_BAD_REQUEST ? call.text() : "";

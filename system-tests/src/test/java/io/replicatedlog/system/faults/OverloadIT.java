@@ -103,9 +103,7 @@ class OverloadIT {
             await("all heap for clients is free at " + host)
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
-                    .until(
-                            () -> Metrics.of(host.admin()).value(HELD),
-                            bytes -> bytes <= 2 << 20); // the metrics themselves
+                    .until(() -> Metrics.of(host.admin()).value(HELD), bytes -> bytes == 0);
             assertThat(ProcessUsage.of(host.node().pid()).peakMb()).isLessThan(CONTAINER_MB);
         }
         System.out.println("Peak memory in MB: "
