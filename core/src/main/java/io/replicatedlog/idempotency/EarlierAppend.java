@@ -37,7 +37,8 @@ public record EarlierAppend(long last, int count, long timestamp, boolean isSame
         int count = RecordFormat.index(end.headerAt(last).group()) + 1;
         long first = last - count + 1;
         boolean isSame = count == again.messages().size() && isSame(end.entryAt(last), again, count - 1);
-        for (long next = Math.max(first, log.start()); isSame && next < last; ) {
+        long next = Math.max(first, log.start());
+        while (isSame && next < last) {
             Records page = LogPages.next(log, next, last);
             isSame = !page.isEmpty();
             for (; isSame && next < page.end(); next++) {

@@ -13,13 +13,14 @@ import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.storage.Divergence;
 import io.replicatedlog.storage.Note;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class MemberReadinessTest {
 
     private final SampleNode node = new SampleNode(Configured.PLAIN);
     private Optional<String> storageFailure = Optional.empty();
-    private boolean isIndexBuilding;
+    private final AtomicBoolean isIndexBuilding = new AtomicBoolean();
     private final MemberReadiness readiness = new MemberReadiness(
             node.leadership,
             node.replica,
@@ -27,7 +28,7 @@ class MemberReadinessTest {
             () -> storageFailure,
             new Liveness(),
             new Divergence(Note.inMemory()),
-            () -> isIndexBuilding);
+            isIndexBuilding::get);
 
     private void startAsMember() {
         node.holding("a").storesMembers(3);
@@ -45,14 +46,14 @@ class MemberReadinessTest {
     void shouldWaitForItsIndexOnlyUntilItIsReadyOnce() {
         startAsMember();
         assertThat(readiness.obstacle().orElseThrow()).contains("not caught up");
-        isIndexBuilding = true;
+        isIndexBuilding.set(true);
         readiness.leads();
         assertThat(readiness.obstacle().orElseThrow()).contains("index of streams");
 
-        isIndexBuilding = false;
+        isIndexBuilding.set(false);
         assertThat(readiness.obstacle()).isEmpty();
 
-        isIndexBuilding = true;
+        isIndexBuilding.set(true);
         assertThat(readiness.obstacle()).isEmpty();
     }
 

@@ -11,10 +11,13 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.settings.NodeConfigReader;
 import io.replicatedlog.storage.LastBackup;
 import io.replicatedlog.storage.Storage;
 import jakarta.servlet.http.HttpServletRequest;
@@ -80,6 +83,13 @@ class BackupResourceTest {
         inject("identity", storage.identity());
         inject("readers", readers);
         inject("shown", new ShownRecords(log, readers, () -> {}));
+        inject("config", new NodeConfigReader(name -> Optional.empty(), 1 << 30, type -> false).read());
+        inject("shares", new ReadShares() {
+            @Override
+            ReadShare of(HttpServletRequest request) {
+                return new ReadShare(new HeapBudget(1 << 30).lease("backup"), () -> {});
+            }
+        });
         inject("answers", new ReadAnswers() {
             @Override
             CompletionStage<Void> awaitLevel(String level) {

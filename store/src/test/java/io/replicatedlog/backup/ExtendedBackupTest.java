@@ -112,6 +112,16 @@ class ExtendedBackupTest {
         assertRefused(kind, false, kind == Kind.FILE ? fault.ofFile() : fault.ofArchive());
     }
 
+    @Test
+    void shouldWaitForAnOverloadedNode() throws IOException {
+        saveAndAppend(Kind.ARCHIVE);
+        node.overloads.set(1);
+
+        save(Kind.ARCHIVE, true, false);
+
+        assertThat(Archive.open(backup).last().end()).isEqualTo(6);
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldNotExtendADamagedBackup(Kind kind) throws IOException {

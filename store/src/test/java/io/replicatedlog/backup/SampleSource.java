@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node that answers the two requests of a backup. */
 final class SampleSource implements AutoCloseable {
@@ -37,6 +38,9 @@ final class SampleSource implements AutoCloseable {
     volatile byte[] body;
 
     volatile int status = 200;
+
+    /** So many requests for a backup get 429 first. */
+    final AtomicInteger overloads = new AtomicInteger();
 
     private final HttpServer server;
 
@@ -75,7 +79,9 @@ final class SampleSource implements AutoCloseable {
         String query = String.valueOf(exchange.getRequestURI().getQuery());
         requests.add(query + " " + exchange.getRequestHeaders().getFirst(LastEntry.HEADER));
         int from = query.startsWith("from=") ? Integer.parseInt(query.split("[=&]")[1]) : start;
-        if (from < start) {
+        if (overloads.getAndDecrement() > 0) {
+            send(exchange, 429, "{}".getBytes(UTF_8));
+        } else if (from < start) {
             send(exchange, 410, ("{\"start\":" + start + "}").getBytes(UTF_8));
         } else {
             send(exchange, status, body == null ? part(from) : body);

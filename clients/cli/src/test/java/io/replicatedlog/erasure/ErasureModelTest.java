@@ -295,7 +295,7 @@ class ErasureModelTest {
 
         private void backUp(String options) {
             steps.add("backup" + options);
-            String output = succeed("backup @" + archive.name + "/" + options);
+            String output = succeed("backup --erase-after forever @" + archive.name + "/" + options);
             assertThat(output.contains("which the log still has"))
                     .as("a warning in: %s", output)
                     .isEqualTo(archive.start > log().start());

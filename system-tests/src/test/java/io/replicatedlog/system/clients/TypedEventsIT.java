@@ -125,7 +125,7 @@ class TypedEventsIT {
         long start = orders.append("order-2", new Paid(2)).offset();
         orders.erase("order-2", "a request");
         orders.appendAll(Map.of("order-1", List.of(new Shipped()), "order-2", List.of(new Shipped())));
-        DatabaseCommands.post(cluster.awaitPrimary().admin(), "trim", "{'before':" + start + "}");
+        DatabaseCommands.post(cluster.awaitPrimary().admin(), "trim", "{'force':true,'before':" + start + "}");
         soon().until(() ->
                 cluster.members.stream().allMatch(node -> node.admin().cluster().getInt("start") == start));
 
@@ -167,7 +167,7 @@ class TypedEventsIT {
     void shouldFindNoGapInAStreamThatBeganAfterATrim() throws Exception {
         orders.append("order-1", new Paid(1));
         long start = orders.append("order-1", new Paid(2)).offset();
-        DatabaseCommands.post(cluster.awaitPrimary().admin(), "trim", "{'before':" + start + "}");
+        DatabaseCommands.post(cluster.awaitPrimary().admin(), "trim", "{'force':true,'before':" + start + "}");
         soon().until(() ->
                 cluster.members.stream().allMatch(node -> node.admin().cluster().getInt("start") == start));
         orders.append("order-2", new Shipped());

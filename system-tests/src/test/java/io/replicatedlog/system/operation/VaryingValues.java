@@ -19,6 +19,8 @@ final class VaryingValues {
             "\\p{XDigit}{64}", // SHA-256
             "[A-Za-z0-9+/]{43}=", // SHA-256 in Base64
             "process \\d+",
+            "\\w+(?=\\.public\\.outbox on server)", // database
+            "\\d{19}", // a PostgreSQL server
             "w\":2,\"acks\":[23]", // the third node may have acknowledged too
             "[\\w.-]+/\\d+/\\p{XDigit}{12}", // a consumer's owner, with its process id
             "(?:[a-z][a-z0-9.-]*|\\d+(?:\\.\\d+){3}):\\d{4,5}"); // host and port

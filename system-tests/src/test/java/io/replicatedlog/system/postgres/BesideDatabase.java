@@ -37,7 +37,7 @@ abstract class BesideDatabase extends WithPostgres {
     }
 
     void trimAll() {
-        post(log, "trim", "{'before':" + log.append("last", 3).offset() + "}");
+        post(log, "trim", "{'force':true,'before':" + log.append("last", 3).offset() + "}");
         soon().until(() -> cluster.members.stream()
                 .allMatch(member -> member.admin().cluster().getInt("start")
                         == log.cluster().getInt("start")));

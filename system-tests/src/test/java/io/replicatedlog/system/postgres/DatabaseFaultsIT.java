@@ -88,7 +88,7 @@ class DatabaseFaultsIT {
         faultsUntil(25);
         Path dump = reports.dump();
         long trimmed = Long.parseLong(reports.one("SELECT next_offset / 2 FROM orders_state"));
-        post(cluster.awaitPrimary().admin(), "trim", "{'before':" + trimmed + "}");
+        post(cluster.awaitPrimary().admin(), "trim", "{'force':true,'before':" + trimmed + "}");
         Path backup = folder.resolve("backup");
         commands.of("backup " + backup, "log-admin").output();
 

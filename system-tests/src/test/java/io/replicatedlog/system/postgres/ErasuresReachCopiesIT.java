@@ -123,7 +123,7 @@ class ErasuresReachCopiesIT {
                 .asString()
                 .contains("\"erasure\":true");
 
-        post(log, "trim", "{'before':" + append("order-2", "c") + "}");
+        post(log, "trim", "{'force':true,'before':" + append("order-2", "c") + "}");
         soon().until(() ->
                 reader.get("/api/v1/streams/order-1?from=1&erasures=show").status() == 410);
     }

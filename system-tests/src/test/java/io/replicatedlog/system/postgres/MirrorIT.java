@@ -95,7 +95,7 @@ class MirrorIT extends BesideDatabase {
         soon().ignoreExceptions().until(() -> db.sql(ROWS).size() == 6);
         long end = log.append("last", 3).offset();
         soon().until(() -> "t".equals(db.one("SELECT orders_wait(" + end + ")")));
-        post(log, "trim", "{'before':" + end + "}");
+        post(log, "trim", "{'force':true,'before':" + end + "}");
 
         post(log, "erase", "{'offset':" + single + ",'trimmed':true}");
         post(log, "erase", "{'streams':'order-2','trimmed':true}");

@@ -172,7 +172,7 @@ class OutboxIT extends BesideDatabase {
         db.restore(dump);
         db.sql(insert("order-3 with the id of the lost one"));
 
-        assertThat(relay("")).contains("The log has 2 rows that the database lacks", "outbox_lost");
+        assertThat(relay("--move-pin")).contains("The log has 2 rows that the database lacks", "outbox_lost");
         assertThat(orders(log)).containsExactly("order-1 kept", "order-2 lost", "order-3 with the id of the lost one");
         assertThat(log.get("/api/v1/entries/" + db.one("SELECT log_offset FROM outbox_lost WHERE erases IS NULL"))
                         .body())

@@ -257,7 +257,7 @@ class LastReleaseIT {
 
     private static Answer appendAt(LogClient node, String stream, long expectedEnd) {
         return node.post("/api/v1/append", """
-                {"entries":[{"stream":"%1$s","message":"of the next release"}],"expect":{"%1$s":%2$d}}""".formatted(stream, expectedEnd));
+                {"entries":[{"stream":"%1$s","data":{"of":"the next release"}}],"expect":{"%1$s":%2$d}}""".formatted(stream, expectedEnd));
     }
 
     private static Map<String, List<Entry>> streams(List<Entry> entries) {

@@ -10,6 +10,7 @@ import io.replicatedlog.system.fixture.SharedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
 class TrimIT {
+
+    @BeforeEach
+    void empty(LibertyCluster cluster) {
+        assertThat(cluster.primary().client().post("/api/test/clean", "").status())
+                .isEqualTo(200);
+        cluster.awaitAllCaughtUp();
+    }
 
     @Test
     void shouldTrimEveryNodeAndEraseTheMessages(LibertyCluster cluster) {
