@@ -189,7 +189,7 @@ class LastReleaseIT {
 
     private void assertContinuesTheEvidence(LibertyNode node, long proven) throws Exception {
         long sealed = sealed();
-        String verify = "verify evidence --verifier verifier.txt";
+        String verify = "verify evidence --verifier verifier.txt --keep 0s";
 
         assertThat(audit(node, "check receipt.tlog-proof message.txt --verifier verifier.txt"))
                 .contains("was sealed as entry " + proven + " in stream order-1");
@@ -255,9 +255,10 @@ class LastReleaseIT {
         });
     }
 
+    /** The message is one that the streams of consumers accept too. */
     private static Answer appendAt(LogClient node, String stream, long expectedEnd) {
         return node.post("/api/v1/append", """
-                {"entries":[{"stream":"%1$s","data":{"of":"the next release"}}],"expect":{"%1$s":%2$d}}""".formatted(stream, expectedEnd));
+                {"entries":[{"stream":"%1$s","data":{"deleted":true}}],"expect":{"%1$s":%2$d}}""".formatted(stream, expectedEnd));
     }
 
     private static Map<String, List<Entry>> streams(List<Entry> entries) {
