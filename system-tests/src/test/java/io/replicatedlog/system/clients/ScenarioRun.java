@@ -71,7 +71,10 @@ final class ScenarioRun {
         List<String> words = expanded(step);
         List<String> rest = words.subList(Math.min(2, words.size()), words.size());
         switch (words.get(0)) {
-            case "given" -> join(log.appendAll(new AtomicAppend().addAll(words.get(1), rest)));
+            case "given" -> {
+                join(log.appendAll(new AtomicAppend().addAll(words.get(1), rest)));
+                awaitCommitAtSecondary();
+            }
             case "steadily" ->
                 rest.forEach(message -> {
                     join(log.stream(words.get(1)).append(message));
@@ -233,5 +236,13 @@ final class ScenarioRun {
         int distance = Integer.parseInt(ends[1]) - first;
         return IntStream.rangeClosed(0, Math.abs(distance))
                 .mapToObj(i -> Integer.toString(first + i * Integer.signum(distance)));
+    }
+
+    /** A secondary learns of a commit after the writer does, and its lists and default reads end there. */
+    private void awaitCommitAtSecondary() {
+        int committed = cluster.primary().client().cluster().getInt("committed");
+        await().pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> cluster.secondary(1).client().cluster().getInt("committed") >= committed);
     }
 }
