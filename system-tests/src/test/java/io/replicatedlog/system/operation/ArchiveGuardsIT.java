@@ -153,6 +153,12 @@ class ArchiveGuardsIT {
                     .output();
             unit(bucket).with("ARCHIVE_ERASE_AFTER", "forever").output(RCLONE_REJECTS);
             assertThat(allVersions(bucket)).doesNotContain("damage");
+
+            shell("echo 'still uploaded' | replicated-log append order-2; replicated-log erase order-1 --yes")
+                    .output();
+            assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output(RCLONE_REJECTS))
+                    .contains("erased messages may remain");
+            assertThat(allVersions(bucket)).contains("still uploaded").doesNotContain("damage");
         }
     }
 
