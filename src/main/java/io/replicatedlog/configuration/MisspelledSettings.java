@@ -47,13 +47,13 @@ final class MisspelledSettings {
     /** Kubernetes adds these for each service. */
     private static final String OF_SERVICES = ".*_(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP|SCTP).*)";
 
-    /** So many characters may always be wrong. */
+    /** The number of wrong characters up to which a name is always a misspelling. */
     private static final int MAX_TYPOS = 2;
 
     /** Other programs have variables that resemble a shorter name without the prefix. */
     private static final int MIN_LONG = 12;
 
-    /** Words with so many equal letters at their start are taken for the same, such as "expire" and "expiration". */
+    /** The length of a common beginning that makes two words the same, as in "expire" and "expiration". */
     private static final int STEM = 5;
 
     private MisspelledSettings() {}

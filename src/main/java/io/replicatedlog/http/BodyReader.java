@@ -1,6 +1,5 @@
 package io.replicatedlog.http;
 
-import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.BodyHeap;
 import java.io.IOException;
@@ -124,7 +123,7 @@ public final class BodyReader {
      */
     HeapBudget.Lease reserve(long announcedBytes) {
         HeapBudget.Lease held = heap.lease("bodies");
-        hold(held, ReadShare.withOverhead(announcedBytes), 0);
+        hold(held, HeapBudget.withOverhead(announcedBytes), 0);
         return held;
     }
 
@@ -197,7 +196,7 @@ public final class BodyReader {
     }
 
     private void hold(HeapBudget.Lease held, long bytes, int waitMs) {
-        if (!held.resize(bytes) && (waitMs == 0 || !held.resize(bytes, waitMs))) {
+        if (!held.resize(bytes, waitMs)) {
             throw new BadRequestProblem(whenFull, "This node has no free memory for request bodies; retry later");
         }
     }

@@ -30,4 +30,16 @@ public class ClientHeap {
         request.setAttribute(ResponseLeases.ATTRIBUTE, lease);
         return lease;
     }
+
+    /**
+     * Sizes a lease from {@link #forResponse} for a response that is made at once.
+     *
+     * @throws BadRequestProblem if there is no room
+     */
+    public static void reserve(HeapBudget.Lease lease, long responseBytes) {
+        if (!lease.resize(HeapBudget.withOverhead(responseBytes))) {
+            throw new BadRequestProblem(
+                    ProblemType.TOO_MANY_WAITING, "Other responses hold this node's memory; try again in a moment");
+        }
+    }
 }

@@ -77,18 +77,10 @@ public class RequestBodies {
     /**
      * Reads and parses the JSON of a client, for a resource that answers asynchronously.
      *
+     * @param announcedBytes by the request; negative if it has no length
      * @return the parsed body; completes exceptionally if a body that is read on a separate thread is refused or
      *     incomplete
      * @throws BadRequestProblem if the body is refused, or too many bodies are being read
-     */
-    public <T> CompletionStage<T> read(InputStream body, Function<byte[], T> parse) throws IOException {
-        return read(body, 0, parse);
-    }
-
-    /**
-     * As {@link #read}, for a body that may be large.
-     *
-     * @param announcedBytes by the request; negative if it has no length
      */
     public <T> CompletionStage<T> read(InputStream body, long announcedBytes, Function<byte[], T> parse)
             throws IOException {

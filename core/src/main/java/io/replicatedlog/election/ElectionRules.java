@@ -52,8 +52,6 @@ final class ElectionRules {
     /** A fail-over that takes more election time-outs than this has met an obstacle. */
     private static final int TIMEOUTS_OF_FAIL_OVER = 10;
 
-    private static final long LONG_AGO = Long.MIN_VALUE / 2;
-
     private static final Step WAIT = new Wait();
     private static final State FOLLOWING = new Following();
 
@@ -94,7 +92,7 @@ final class ElectionRules {
     private final long processStartMs;
 
     /** The time of the last vote, for this node or another one. */
-    private long votedMs = LONG_AGO;
+    private long votedMs = Clock.LONG_AGO;
 
     /** The node with this node's last vote, or the last one that has claimed an epoch, and the time of that; {@code null} after a heartbeat. */
     private UUID supported;
@@ -756,7 +754,7 @@ final class ElectionRules {
         voted();
         boolean isCurrent = end(won);
         if (isCurrent) {
-            state = new Leading(clock.nowMs(), LONG_AGO);
+            state = new Leading(clock.nowMs(), Clock.LONG_AGO);
             timer.restart(timeoutMs); // a tick that began before the win must not start a pre-vote
         }
         return isCurrent;
@@ -824,7 +822,7 @@ final class ElectionRules {
         if (isCandidate()) {
             return false;
         }
-        Leading before = state instanceof Leading leading ? leading : new Leading(LONG_AGO, LONG_AGO);
+        Leading before = state instanceof Leading leading ? leading : new Leading(Clock.LONG_AGO, Clock.LONG_AGO);
         boolean wasPaused = nowMs - before.tickMs() >= timeoutMs;
         state = new Leading(nowMs, wasPaused ? nowMs + 2 * settings.tickMs() : before.inDoubtUntilMs());
         return wasPaused;
@@ -911,7 +909,7 @@ final class ElectionRules {
         long nowMs = clock.nowMs();
         boolean isSteppingDown = !isPrimary && state instanceof Leading;
         boolean isRecent = nowMs - lastPrimaryMs.orElse(processStartMs) < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
-        return nowMs - Math.max(votedMs, supported == null ? LONG_AGO : supportedMs) < 2 * timeoutMs
+        return nowMs - Math.max(votedMs, supported == null ? Clock.LONG_AGO : supportedMs) < 2 * timeoutMs
                 || settings.isAutomatic() && !lacksMajority && (isSteppingDown || isRecent);
     }
 

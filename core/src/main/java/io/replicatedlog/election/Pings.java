@@ -11,6 +11,7 @@ import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.Timing;
+import io.replicatedlog.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -48,9 +49,9 @@ final class Pings {
     private final Map<Member, Sent> sent = new HashMap<>();
 
     private static final class Sent {
-        private long checkMs = Long.MIN_VALUE / 2;
-        private long claimMs = Long.MIN_VALUE / 2;
-        private long acceptedMs = Long.MIN_VALUE / 2;
+        private long checkMs = Clock.LONG_AGO;
+        private long claimMs = Clock.LONG_AGO;
+        private long acceptedMs = Clock.LONG_AGO;
         private int claimsInFlight;
         private CompletableFuture<?> check = CompletableFuture.completedFuture(null);
     }

@@ -19,7 +19,6 @@ final class SlowPrimary {
     private static final long GRACE_MS = 30_000;
     private static final long LONG_PAUSE_MS = 600_000;
 
-    private static final long LONG_AGO = Long.MIN_VALUE / 2;
     private static final Logger LOG = Logger.getLogger(SlowPrimary.class.getName());
 
     private final boolean isEnabled;
@@ -35,12 +34,12 @@ final class SlowPrimary {
     private boolean mayHurry;
 
     /** The times of this node's last two attempts, in any epoch. */
-    private long lastAttemptMs = LONG_AGO;
+    private long lastAttemptMs = Clock.LONG_AGO;
 
-    private long earlierAttemptMs = LONG_AGO;
+    private long earlierAttemptMs = Clock.LONG_AGO;
 
     /** When a slow primary last asked this node to take over. */
-    private long requestedMs = LONG_AGO;
+    private long requestedMs = Clock.LONG_AGO;
 
     /** Set from the warning about this node's slowness until its end. */
     private boolean hasWarned;

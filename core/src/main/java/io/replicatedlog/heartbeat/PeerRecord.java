@@ -13,8 +13,6 @@ import java.util.Optional;
  */
 public final class PeerRecord {
 
-    private static final long LONG_AGO = Long.MIN_VALUE / 2;
-
     private final Clock clock;
     private final RecentTimes trips = new RecentTimes();
 
@@ -22,9 +20,9 @@ public final class PeerRecord {
     private NodeReport report;
 
     /** When it last sent a ping or a response. */
-    private long heardMs = LONG_AGO;
+    private long heardMs = Clock.LONG_AGO;
 
-    private long pingedMs = LONG_AGO;
+    private long pingedMs = Clock.LONG_AGO;
 
     /** The last round trip of a padded ping to it, and the number of those that have failed since. */
     private long tripMs = Timing.UNKNOWN;

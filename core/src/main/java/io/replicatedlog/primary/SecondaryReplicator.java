@@ -254,9 +254,9 @@ public final class SecondaryReplicator {
     public void health(Health before, Health now) {
         boolean stops = now == Health.UNHEALTHY;
         if (stops != (before == Health.UNHEALTHY)) {
-            long held = log.held(member);
-            LOG.info(() -> "Replication to " + member + (stops ? " paused: no heartbeat" : " resumed") + "; "
-                    + (log.end() - held) + " entries behind at offset " + held);
+            long held = log.held(member); // 0 until it has responded in this epoch
+            LOG.info(() -> "Replication to " + member + (stops ? " paused: no heartbeat" : " resumed")
+                    + (held == 0 ? "" : "; " + (log.end() - held) + " entries behind at offset " + held));
         }
         progress.health(now);
         if (progress.isOverdue(nowMs())) {
@@ -494,7 +494,8 @@ public final class SecondaryReplicator {
     private void tryAgain() {
         meters.failed();
         ReplicationProgress.Status status = status();
-        long delayMs = Math.max(0, progress.notBeforeMs() - nowMs());
+        long nowMs = nowMs();
+        long delayMs = Math.max(nowMs, progress.notBeforeMs()) - nowMs;
         LOG.log(
                 status.failures() == 1 ? WARNING : FINE,
                 () -> "Replication to " + member + ": attempt " + status.failures() + " failed, next in " + delayMs

@@ -11,12 +11,6 @@ import java.util.function.Supplier;
  */
 public final class ReadShare {
 
-    /** A smaller response fits into the buffers of its connection, and needs no lease. So small reads pass whatever others hold. */
-    static final long FREE_BYTES = 32 << 10;
-
-    /** A client that does not read also blocks a thread, with its stack and its buffers outside the heap. */
-    static final long BLOCKED_BYTES = 256 << 10;
-
     /** The objects of an entry beside its message. */
     private static final long ENTRY_BYTES = 200;
 
@@ -103,13 +97,13 @@ public final class ReadShare {
      */
     void holdPage(long bytes) {
         if (!hasBegun) {
-            spare = bytes <= FREE_BYTES ? 0 : Math.min(bytes + bytes / 8, MAX_SPARE_BYTES);
+            spare = bytes <= HeapBudget.FREE_BYTES ? 0 : Math.min(bytes + bytes / 8, MAX_SPARE_BYTES);
         }
         hold(bytes);
     }
 
     private long leaseFor(long readBytes) {
-        return withOverhead(kept + (hasBegun ? Math.max(readBytes, spare) : readBytes + spare));
+        return HeapBudget.withOverhead(kept + (hasBegun ? Math.max(readBytes, spare) : readBytes + spare));
     }
 
     /** Without room for a pause, the read keeps its turn. So a small one passes however long it scans. */
@@ -120,8 +114,8 @@ public final class ReadShare {
 
     /** In steps, so that a page of many entries seldom needs the budget's lock. */
     private void grow(long wanted) {
-        if (wanted > lease.bytes() && !lease.resize(wanted + FREE_BYTES)) {
-            throw new NoRoom(wanted + FREE_BYTES);
+        if (wanted > lease.bytes() && !lease.resize(wanted + HeapBudget.FREE_BYTES)) {
+            throw new NoRoom(wanted + HeapBudget.FREE_BYTES);
         }
     }
 
@@ -131,7 +125,7 @@ public final class ReadShare {
      * @throws TooManyReadersException if there is no room in time
      */
     public void keep(long bytes) {
-        await(withOverhead(kept + bytes));
+        await(HeapBudget.withOverhead(kept + bytes));
         kept += bytes;
     }
 
@@ -163,10 +157,5 @@ public final class ReadShare {
         if (!lease.resize(wanted, hasBegun ? LATER_PATIENCE_MS : FIRST_PATIENCE_MS)) {
             throw TooManyReadersException.ofMemory();
         }
-    }
-
-    /** The lease for a response that keeps so many bytes on the heap. */
-    public static long withOverhead(long bytes) {
-        return bytes <= FREE_BYTES ? 0 : bytes + BLOCKED_BYTES;
     }
 }

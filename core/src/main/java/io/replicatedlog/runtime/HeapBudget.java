@@ -18,6 +18,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HeapBudget {
 
+    /** A smaller body or response fits into the buffers of its connection, and needs no lease. So small requests always pass. */
+    public static final long FREE_BYTES = 32 << 10;
+
+    /** A client that stalls also blocks a thread, with its stack and its buffers outside the heap. */
+    private static final long BLOCKED_BYTES = 256 << 10;
+
     /** Each wait blocks a thread, whose stack is outside the heap. */
     static final int MAX_WAITS = 128;
 
@@ -33,6 +39,11 @@ public final class HeapBudget {
 
     public HeapBudget(long bytes) {
         this.bytes = bytes;
+    }
+
+    /** The lease for a body or response of this size. */
+    public static long withOverhead(long bytes) {
+        return bytes <= FREE_BYTES ? 0 : bytes + BLOCKED_BYTES;
     }
 
     public long bytes() {
@@ -108,12 +119,15 @@ public final class HeapBudget {
 
         /** As {@link #resize(long)}, and waits for room, unless too many others wait already. */
         public boolean resize(long wanted, long waitMs) {
+            if (wanted == own) {
+                return true; // most requests hold nothing, and need no lock
+            }
             Wait wait = new Wait(this, wanted, new CountDownLatch(1));
             synchronized (HeapBudget.this) {
                 if (resize(wanted)) {
                     return true;
                 }
-                if (waits.size() >= MAX_WAITS) {
+                if (waitMs == 0 || waits.size() >= MAX_WAITS) {
                     return false;
                 }
                 waits.add(wait);

@@ -19,7 +19,7 @@ public final class BatchWork {
 
     private int steps;
     private long stepsSinceMs;
-    private long arrivedMs = Long.MIN_VALUE / 2;
+    private long arrivedMs = Clock.LONG_AGO;
 
     BatchWork(Clock clock) {
         this.clock = clock;

@@ -15,7 +15,7 @@ public final class FsyncTime {
     private final Clock clock;
     private final AtomicReference<Running> running = new AtomicReference<>();
 
-    private volatile Fsync last = new Fsync(0, 0, Long.MIN_VALUE / 2);
+    private volatile Fsync last = new Fsync(0, 0, Clock.LONG_AGO);
 
     /** The size of the log at the end of the last fsync. */
     private volatile long sizeBefore;

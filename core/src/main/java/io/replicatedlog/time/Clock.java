@@ -3,6 +3,9 @@ package io.replicatedlog.time;
 /** The clock of a node, passed as an argument to all code that depends on time. Thread-safe. */
 public interface Clock {
 
+    /** A value of {@link #nowMs} for what has never happened. The time since then does not overflow. */
+    long LONG_AGO = Long.MIN_VALUE / 2;
+
     /** The system clock. */
     Clock SYSTEM = new Clock() {
         @Override

@@ -86,7 +86,7 @@ public class ClusterResource {
     @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> promote(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
-        return bodies.read(body, bytes -> bytes)
+        return bodies.read(body, headers.getLength(), bytes -> bytes)
                 .thenCompose(bytes -> shutdown.unlessStopped(promotion.promote(request, bytes)))
                 .exceptionally(ProblemMapper::answer);
     }
@@ -101,7 +101,7 @@ public class ClusterResource {
     @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> add(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
-        return bodies.read(body, bytes -> bytes)
+        return bodies.read(body, headers.getLength(), bytes -> bytes)
                 .thenCompose(bytes -> shutdown.unlessStopped(nodes.add(request, bytes)))
                 .exceptionally(ProblemMapper::answer);
     }

@@ -18,8 +18,6 @@ import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.http.Shutdown;
-import io.replicatedlog.reading.ReadShare;
-import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -268,9 +266,7 @@ public class ConsumersResource {
 
     /** The size of the response is known only once it is made, perhaps by the primary. */
     private void reserve(HttpServletRequest http, long bytes) {
-        if (!heap.forResponse(http, access.permit(http).caller().name()).resize(ReadShare.withOverhead(bytes))) {
-            throw TooManyReadersException.ofMemory();
-        }
+        ClientHeap.reserve(heap.forResponse(http, access.permit(http).caller().name()), bytes);
     }
 
     /** The answer may be long, so a thread for readers writes it. */
@@ -282,10 +278,11 @@ public class ConsumersResource {
     private CompletionStage<Response> post(
             HttpHeaders headers, String path, InputStream body, Function<byte[], Work> parse) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
-        return answer(bodies.read(body, 0, MAX_BODY_BYTES, bytes -> bytes).thenCompose(bytes -> {
-            Work work = parse.apply(bytes);
-            return toPrimary.send(request, "POST", path, bytes, () -> response(work));
-        }));
+        return answer(bodies.read(body, headers.getLength(), MAX_BODY_BYTES, bytes -> bytes)
+                .thenCompose(bytes -> {
+                    Work work = parse.apply(bytes);
+                    return toPrimary.send(request, "POST", path, bytes, () -> response(work));
+                }));
     }
 
     private CompletionStage<Response> answer(CompletionStage<Response> response) {

@@ -86,7 +86,7 @@ public class EraseResource {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         Permit permit = access.permit(http);
         LastEntry last = LastEntries.of(http).orElse(LastEntry.START);
-        return bodies.read(body, bytes -> bytes)
+        return bodies.read(body, headers.getLength(), bytes -> bytes)
                 .thenCompose(bytes -> {
                     EraseRequest wanted = new EraseRequest(bytes, permit, Clock.SYSTEM);
                     return shutdown.unlessStopped(toPrimary.send(

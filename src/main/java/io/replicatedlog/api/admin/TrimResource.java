@@ -104,7 +104,7 @@ public class TrimResource {
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         Permit permit = access.permit(http);
-        return bodies.read(body, bytes -> bytes)
+        return bodies.read(body, headers.getLength(), bytes -> bytes)
                 .thenCompose(bytes -> shutdown.unlessStopped(trim(request, bytes, permit)))
                 .exceptionally(ProblemMapper::answer);
     }

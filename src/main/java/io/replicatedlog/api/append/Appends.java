@@ -8,6 +8,7 @@ import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.MirrorNames;
+import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.Problem;
@@ -24,7 +25,6 @@ import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.UnconfirmedRefusalException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.OtherLogException;
-import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
@@ -44,7 +44,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The one way of all appends, from every route, at the primary and at a secondary. Thread-safe. */
@@ -81,11 +80,13 @@ public class Appends {
     @Inject
     private ClientHeap heap;
 
+    private Admission admission;
     private HeldAppends held;
     private MirrorNames mirrors;
 
     @PostConstruct
     void open() {
+        admission = new Admission(node.backlog(), heap.budget(), threads);
         mirrors = new MirrorNames(new ConsumerLog(node.shown(), node.streams()));
         HeldAppends.Node self = new HeldAppends.Node() {
             @Override
@@ -169,12 +170,15 @@ public class Appends {
     private CompletionStage<AppendResult> store(Submission submission, int nodes) {
         // Check the rights, and the write concerns: only the primary surely knows the members.
         Sender sender = submission.sender();
+        AtomicBoolean waitsForMajority = new AtomicBoolean(true);
         List<Item> items = submission.items().stream()
                 .map(item -> item.checked(request -> {
                     request.requireAllowed(sender.permit());
                     request.requireFitForConsumers();
                     requireNoRecordOfTrim(request);
-                    request.quorum(config, nodes);
+                    if (request.quorum(config, nodes).nodes() < Quorum.majority(nodes)) {
+                        waitsForMajority.set(false);
+                    }
                 }))
                 .toList();
         if (!submission.hasIndependentAppends() && items.get(0).isRefused()) {
@@ -184,46 +188,13 @@ public class Appends {
         // Wait for room behind the uncommitted entries.
         long startMs = node.intake().clock().nowMs();
         long bytes = items.stream().mapToLong(Item::entryBytes).sum();
-        if (!Backlog.counts(bytes, items.stream().allMatch(item -> waitsForMajority(item, nodes)))) {
-            return write(submission, items, nodes, startMs, appender -> {});
-        }
-        HeapBudget.Lease lease = heap.budget().lease("backlog");
-        Backlog.Ticket ticket =
-                node.backlog().enter(bytes, submission.timeoutMs(), () -> lease.resize(submission.heapBytes()));
-        Supplier<CompletionStage<AppendResult>> admitted = () -> {
-            AtomicBoolean isStored = new AtomicBoolean();
-            try (lease) {
-                return write(
-                        submission,
-                        items,
-                        nodes,
-                        startMs,
-                        appender -> isStored.set(!appender.accepted().isEmpty()));
-            } finally {
-                ticket.done(isStored.get());
-            }
-        };
-        return ticket.isAdmitted()
-                ? admitted.get()
-                : ticket.admitted()
-                        .exceptionallyCompose(rejection -> {
-                            lease.close();
-                            return CompletableFuture.failedStage(rejection);
-                        })
-                        .thenComposeAsync(now -> admitted.get(), threads);
+        Supplier<Admission.Written> write = () -> write(submission, items, nodes, startMs);
+        return Backlog.counts(bytes, waitsForMajority.get())
+                ? admission.pass(submission, bytes, write)
+                : write.get().result();
     }
 
-    private boolean waitsForMajority(Item item, int nodes) {
-        return item.isRefused() || item.request().quorum(config, nodes).nodes() > nodes / 2;
-    }
-
-    /** @param whenWritten runs before the wait for other nodes */
-    private CompletionStage<AppendResult> write(
-            Submission submission,
-            List<Item> items,
-            int nodes,
-            long startMs,
-            Consumer<AppendIntake.Appender> whenWritten) {
+    private Admission.Written write(Submission submission, List<Item> items, int nodes, long startMs) {
         Sender sender = submission.sender();
         if (nodes > 1 && node.leadership().mayBeDeposed()) {
             throw new RequestRefusedException(
@@ -234,7 +205,7 @@ public class Appends {
         Optional<LastEntry> lost =
                 sender.lastEntry().filter(last -> !node.witnesses().has(last));
         if (lost.isPresent()) {
-            return refuseAfter(lost.get());
+            return new Admission.Written(refuseAfter(lost.get()), false);
         }
 
         // Write the entries, on this thread. A failure concerns only its own append.
@@ -247,7 +218,7 @@ public class Appends {
         }
 
         // Send them to the secondaries and force the disk, on other threads.
-        whenWritten.accept(appender);
+        boolean isStored = !appender.accepted().isEmpty();
         appender.replicateAndForce();
 
         // Wait until enough nodes hold each append, or until the client disconnects.
@@ -257,7 +228,7 @@ public class Appends {
                 sender.connection(),
                 result,
                 () -> appender.accepted().forEach(one -> node.pending().leave(one.outcome())));
-        return result;
+        return new Admission.Written(result, isStored);
     }
 
     /** The true primary has every committed entry, unless the log has lost it. */

@@ -10,10 +10,8 @@ import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.JsonBody;
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.log.LastEntry;
-import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
@@ -105,10 +103,7 @@ public class AppendsResource {
         } catch (BadRequestProblem e) {
             return new Submission(sender, List.of(new Submission.Item(null, e)), false, forPrimary);
         }
-        if (!lease.resize(ReadShare.withOverhead(RESULT_BYTES * items.size()))) {
-            throw new BadRequestProblem(
-                    ProblemType.TOO_MANY_WAITING, "Other responses hold this node's memory; try again in a moment");
-        }
+        ClientHeap.reserve(lease, RESULT_BYTES * items.size());
         return new Submission(sender, items, true, forPrimary);
     }
 }

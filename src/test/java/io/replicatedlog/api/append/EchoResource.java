@@ -68,7 +68,7 @@ public class EchoResource {
     @Path("/later")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> echoLater(InputStream body) throws IOException {
-        return bodies.read(body, this::request)
+        return bodies.read(body, 0, this::request)
                 .thenApplyAsync(this::answer, executor)
                 .exceptionally(ProblemMapper::answer);
     }
