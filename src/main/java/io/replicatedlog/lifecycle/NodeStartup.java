@@ -129,6 +129,7 @@ public class NodeStartup {
         stop.register();
         reportReadiness(assembled);
         new IdleHeap().watch(threads);
+        DirectBuffers.watch(threads);
     }
 
     /** The stored members with their learners, or the configured ones until this node has a list. */

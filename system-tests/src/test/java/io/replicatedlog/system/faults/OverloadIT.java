@@ -216,10 +216,10 @@ class OverloadIT {
                 .collect(Collectors.partitioningBy(answer -> answer.status() == 200));
         System.out.println(
                 answers.get(true).size() + " stored, " + answers.get(false).size() + " rejected");
-        assertThat(answers.get(false)).allSatisfy(answer -> {
-            assertThat(answer.status()).as(answer.body()).isEqualTo(429);
-            assertThat(answer.headers()).containsKey("retry-after");
-        });
+        assertThat(answers.get(false))
+                .filteredOn(
+                        answer -> answer.status() != 429 || !answer.headers().containsKey("retry-after"))
+                .isEmpty();
         return answers.get(true).size();
     }
 
