@@ -465,6 +465,12 @@ def test_the_newest_entries_end_at_a_time(log):
     for streams in ("a", "a*"):
         assert [entry.data for entry in log.read_newest(streams, since=since)] == list(reversed(range(1_500)))
 
+    async def newest():
+        async with AsyncLog.from_env() as other:
+            return [entry.data async for entry in other.read_newest("a", since=since)]
+
+    assert asyncio.run(newest()) == list(reversed(range(1_500)))
+
 
 def test_erasing_a_prefix_is_a_call_of_its_own(log):
     with pytest.raises(ValueError, match="call erase_prefix"):

@@ -152,6 +152,10 @@ public class StateGauges {
                 "replicatedlog.client.heap.bytes",
                 "The heap that requests and responses of clients hold",
                 heap.budget()::held);
+        gauge(
+                "replicatedlog.client.heap.shortages",
+                "How often a request has found no room in that heap, and has waited or was rejected",
+                heap.budget()::shortages);
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names in the index of streams", streams::count);
         gauge(

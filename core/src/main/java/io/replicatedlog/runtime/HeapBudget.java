@@ -34,6 +34,7 @@ public final class HeapBudget {
     private final List<Wait> waits = new ArrayList<>();
 
     private long held;
+    private long shortages;
 
     private record Wait(Lease lease, long wanted, CountDownLatch granted) {}
 
@@ -55,6 +56,11 @@ public final class HeapBudget {
         return held;
     }
 
+    /** How often a lease could not grow at once. */
+    public synchronized long shortages() {
+        return shortages;
+    }
+
     /** An empty lease. */
     public Lease lease(String owner) {
         return new Lease(owner);
@@ -63,6 +69,7 @@ public final class HeapBudget {
     private synchronized boolean resize(Lease lease, long wanted) {
         boolean shrinks = wanted < lease.own;
         if (!grant(lease, wanted)) {
+            shortages++;
             return false;
         }
         if (shrinks) {

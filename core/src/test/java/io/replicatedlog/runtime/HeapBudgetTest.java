@@ -114,4 +114,13 @@ class HeapBudgetTest {
         }
         return bytes;
     }
+
+    @Test
+    void shouldCountTheLeasesThatFindNoRoom() {
+        budget.lease("a").resize(900);
+        assertThat(budget.shortages()).isZero();
+
+        budget.lease("b").resize(200);
+        assertThat(budget.shortages()).isOne();
+    }
 }

@@ -509,7 +509,9 @@ class AuditTest {
         assertThat(early.out()).contains("NODE: entry 6 was trimmed too early");
 
         assertFailure(run(VERIFY), 1, "Entries were trimmed. To allow that from an age on, pass --keep");
-        assertThat(run(VERIFY + " --keep 6m").err()).contains("m means minutes");
+        Result unclear = run(VERIFY + " --keep 6m");
+        assertThat(unclear.err()).contains("m means minutes");
+        assertThat(unclear.status()).isEqualTo(2);
     }
 
     @Test

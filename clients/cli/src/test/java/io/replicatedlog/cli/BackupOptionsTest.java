@@ -102,6 +102,28 @@ class BackupOptionsTest {
         assertThat(status == 0 ? result.out() : result.err()).contains(output);
     }
 
+    @ParameterizedTest
+    @CsvSource({"13, false", "15, true"})
+    void shouldRemoveErasedMessagesAfterTwoWeeks(long days, boolean isRemoved) {
+        Entry erasure = new Entry(
+                4,
+                1,
+                System.currentTimeMillis() - days * DAY_MS,
+                0,
+                "",
+                Erasure.STREAM,
+                RecordFormat.UNKNOWN_PREVIOUS,
+                new Erasure("s", 4).message(""),
+                Entry.Kind.ERASURE,
+                "");
+        state(node, "READ_WRITE", 0, 5).on("/backup", 200, part(LOG, 1, List.of(erasure)));
+
+        Result result = run("backup @archive");
+
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.err().contains("Removed erased messages")).isEqualTo(isRemoved);
+    }
+
     @Test
     void shouldApplyTheErasuresOfASuccessor() throws IOException {
         List<Entry> restored = new ArrayList<>(messages(0, 2));

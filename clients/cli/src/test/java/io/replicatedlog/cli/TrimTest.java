@@ -76,6 +76,15 @@ class TrimTest {
         assertThat(node.requests).isEmpty();
     }
 
+    @Test
+    void shouldRejectAnAgeThatMayMeanMonths() throws IOException {
+        archiveThreeDays();
+        state(LOG).on("/trim", 200, "{'start':0}");
+
+        assertThat(run("trim --archived @archive --keep 6m").status()).isEqualTo(2);
+        assertThat(sent()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"-1, at least 0", "11, beyond the end"})
     void shouldSendNothingForAnOffsetOutsideOfTheLog(long offset, String cause) {

@@ -201,7 +201,8 @@ class StuckConsumerIT {
                 .isEqualTo(200);
         assertThat(curl("")).doesNotContain("Main Street").contains("High Street");
         assertThat(curl("/set-aside", "--json", "{\"offset\":" + erased + "}"))
-                .contains("cannot-change-consumer", "erased");
+                .contains("cannot-change-consumer")
+                .containsAnyOf("erased", "has passed offset " + erased); // the consumer may have noticed the erasure
         assertThat(curl("/set-aside", "--json", "{\"offset\":" + trimmed + "}")).contains("\"entries\":1");
         await().atMost(Duration.ofSeconds(90)).until(() -> !curl("").contains("\"position\":" + erased + ","));
         assertThat(primary.admin()
@@ -218,7 +219,11 @@ class StuckConsumerIT {
     @Test
     void shouldShowNothingOfStreamsThatTheTokenMayNotRead() {
         long salary = order("salary-1", "secret");
-        assertThat(curl("/rewind", "--json", "{\"to\":0,\"streams\":\"salary-*\"}"))
+        String rewind = "{\"to\":0,\"streams\":\"salary-*\"}";
+        assertThat(curl("/rewind", "--json", rewind)).contains("lacks the role log-reader:salary-*");
+        assertThat(primary.admin()
+                        .post("/api/v1/consumers/billing/rewind", rewind)
+                        .body())
                 .contains("\"position\":0");
 
         assertThat(curl("")).doesNotContain("unread", "salary-1");

@@ -148,6 +148,9 @@ class ProxyInFrontIT {
         Matcher block =
                 Pattern.compile("```nginx\n([^`]+)```").matcher(Files.readString(Path.of("docs/operate/security.md")));
         assertThat(block.find()).isTrue();
+        assertThat(block.group(1))
+                .as("clients share no connection to a node")
+                .doesNotContainPattern("keepalive +[0-9]");
         String onLoopback = block.group(1)
                 .replace("listen 443", "listen 127.0.0.1:" + proxyPort)
                 .replace("n1:8443", "127.0.0.1:" + LibertyCluster.freePort())

@@ -231,7 +231,8 @@ class ShopIT {
 
         run("./cluster stop node3");
         String erase = PROGRAM + " erase order-gone --reason 'request 4711' --wait" + urls;
-        assertThat(run(erase)).contains((LOG_PORT + 2) + " did not answer");
+        assertThat(run(erase + " --timeout 5 || echo status $?"))
+                .contains((LOG_PORT + 2) + " did not answer", "status 1");
         assertThat(filesWith(price, FILES.resolve("node3"))).isNotEmpty();
         run("./cluster start node3");
         assertThat(run(erase))

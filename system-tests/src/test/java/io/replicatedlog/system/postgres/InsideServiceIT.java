@@ -191,7 +191,6 @@ class InsideServiceIT extends BesideDatabase {
 
     @Test
     void shouldPinItsOutboxButNeverMoveThePin() throws Exception {
-        values.put("replicatedlog.outbox.pin", "true");
         start(DatabaseCommands.secondaryOf(cluster), true);
         soon().until(() -> db.one("SELECT pinned_to FROM outbox_state").startsWith(db.name));
         jobs.stop();

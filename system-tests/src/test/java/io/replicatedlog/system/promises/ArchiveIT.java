@@ -85,7 +85,8 @@ class ArchiveIT {
 
             bucket.create("logs");
             rclone(bucket, "copy", "--immutable", "--checksum", "--exclude", ".*", "archive", "s3:logs/archive");
-            assertThat(run(ADMIN, "trim --archived archive --keep 0s"))
+            assertThat(as(ADMIN, "trim --archived archive --keep 0s").output(1)).contains("(billing)");
+            assertThat(run(ADMIN, "trim --archived archive --keep 0s --force"))
                     .contains("The log starts at offset " + archived + "\n");
             destroyTheLog();
             assertThat(as(BACKUP, "backup archive/").output(1)).contains("is an archive of another log");

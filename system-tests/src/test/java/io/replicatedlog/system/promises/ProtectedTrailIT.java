@@ -161,6 +161,7 @@ class ProtectedTrailIT {
         assertThat(run(AUDITOR, VERIFY)).contains("accepted replacement");
         assertThat(cluster.members)
                 .noneMatch(member -> hasTheAddress(member.node().data()));
+        assertThat(as("log-trimmer", "trim " + wrong).output(1)).contains("protected");
         run(BACKUP, "backup new-archive/");
         assertThat(run("log-trimmer", "trim --archived new-archive/ --keep 0s")).doesNotStartWith("Deleted 0");
     }

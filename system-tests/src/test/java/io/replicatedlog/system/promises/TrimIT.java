@@ -79,10 +79,10 @@ class TrimIT {
                         .status())
                 .isEqualTo(200);
 
-        LogClient.Answer rejected = secondary.post("/api/v1/trim", "{\"before\":7,\"archived\":true}");
+        for (String unforced : new String[] {"{\"before\":7}", "{\"before\":7,\"archived\":true}"}) {
+            assertThat(secondary.post("/api/v1/trim", unforced).body()).contains("cannot-trim", "(slow)");
+        }
 
-        assertThat(rejected.problem()).endsWith("cannot-trim");
-        assertThat(rejected.body()).contains("(slow)");
         assertThat(cluster.primary().client().cluster().getInt("start")).isZero();
         assertThat(secondary
                         .post("/api/v1/trim", "{\"before\":7,\"force\":true}")
