@@ -195,10 +195,14 @@ class ShopIT {
     void shouldSendOldRowsOfTheOutboxOnceAfterManyOtherMessages() throws Exception {
         AppendOptions plain = new AppendOptions();
         String key = UUID.randomUUID().toString();
-        log.stream("report")
-                .append("sent", plain.key(key))
-                .toCompletableFuture()
-                .join();
+        String token = TOKENS.named("billing", "log-writer:report"); // the keys of a limited token belong to its name
+        try (LogClient billing =
+                LogClient.builder(url(LOG_PORT)).token(() -> token).build()) {
+            billing.stream("report")
+                    .append("sent", plain.key(key))
+                    .toCompletableFuture()
+                    .join();
+        }
         for (int i = 0; i < 11; i++) {
             log.appendAll(Collections.nCopies(10_000, "x"), plain)
                     .toCompletableFuture()
