@@ -362,6 +362,20 @@ class ConsoleTasksIT {
     }
 
     @Test
+    void shouldForceATrimOnlyAfterNamingTheConsumersThatLoseEntries() {
+        long end = order(1) + 1;
+        append("billing", "consumer:billing", "{\"streams\":\"order-*\",\"next\":0}");
+        enterAsAdministrator("#cluster");
+
+        page.click("#operate summary");
+        page.find("#before").sendKeys(Long.toString(end), Keys.ENTER);
+        page.awaitText("#confirm", "lose unread or failed entries: billing");
+        page.confirm("Force a trim before " + end);
+
+        page.awaitText("#log .start", "start " + end);
+    }
+
+    @Test
     void shouldSayWhichNodeIsUnhealthyAndSinceWhen() {
         for (int number = 1; number < 9; number++) {
             order(number);
