@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
@@ -101,5 +103,14 @@ class ReplicaEpochTest extends ReplicaFixture {
         receive(batch(THIRD, 0, 0, "").start(5));
 
         assertThat(replica.position().matched()).isZero();
+    }
+
+    /** Otherwise a paused primary of a lost history would go on, and this node would report a divergence beside a working primary. */
+    @Test
+    void shouldFenceAnEarlierEpochWithOtherCommittedEntriesWhileItHasAPrimary() {
+        start(new InMemoryLog(Long.MAX_VALUE), IdentityStore.inMemory(NODE), LARGE_BUFFER);
+        receive(batch(SECOND, 0, 0, "ab").committed(2));
+
+        refused(Reason.FENCED, () -> receive(batch(FIRST, 1, 2, "c").committed(2)));
     }
 }

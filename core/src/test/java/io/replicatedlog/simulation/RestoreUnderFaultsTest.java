@@ -17,7 +17,9 @@ class RestoreUnderFaultsTest {
     private static final int SEEDS = 6;
     private static final int ENTRIES = 300;
     private static final int BYTES_EACH = 4 * MEGABYTE / ENTRIES;
-    private static final long COPY_MS = 120_000;
+
+    /** Four copies over the thinnest link take 128 s. */
+    private static final long COPY_MS = 240_000;
 
     /** What happens to the node with the entries. */
     enum Trouble {

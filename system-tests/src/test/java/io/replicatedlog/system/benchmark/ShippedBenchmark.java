@@ -203,6 +203,7 @@ class ShippedBenchmark {
                 "warm, batches of 500, messages/s",
                 () -> BATCH * nodes.rate(nodes.leader(), "/api/v1/append", batch, 8, 1));
         work.put("warm, a replay, entries/s", () -> read(nodes, range, EVENTS));
+        work.put("warm, a subscriber catching up, entries/s", () -> subscribe(nodes, first));
         work.put("warm, a search, entries/s", () -> read(nodes, range + "&where=type=refunded", EVENTS / 100));
         work.put("warm, a search that parses each entry, entries/s", () -> read(nodes, range + "&where=type=card", 0));
         while (System.nanoTime() < endNs) {
@@ -229,6 +230,15 @@ class ShippedBenchmark {
                 "set -o pipefail; curl -sSf -H 'Accept: application/x-ndjson' \"$0\" | wc -l",
                 nodes.url(nodes.leader()) + path);
         return EVENTS / seconds(() -> assertThat(curl.output().strip()).isEqualTo(Integer.toString(expected)));
+    }
+
+    private static double subscribe(ShippedCluster nodes, long first) {
+        Program curl = new Program(
+                "sh",
+                "-c",
+                "curl -s -H 'Accept: text/event-stream' \"$0\" | grep -c -m " + EVENTS + " '^event: entry'",
+                nodes.url(nodes.leader()) + "/api/v1/entries?from=" + first);
+        return EVENTS / seconds(() -> assertThat(curl.output().strip()).isEqualTo(Integer.toString(EVENTS)));
     }
 
     private static double pacedMs(Contender nodes) {

@@ -72,6 +72,7 @@ class ProtectedTrailIT {
     private void assertRefused() {
         assertThat(as(ADMIN, "erase audit-* --timeout 60").output(1))
                 .contains("replicatedlog.protect has the rule audit-*");
+        assertThat(as(ADMIN, "trim 1 --timeout 60").output(1)).contains("protected streams (audit-*)");
     }
 
     private void eraseACustomer() {
@@ -161,7 +162,6 @@ class ProtectedTrailIT {
         assertThat(run(AUDITOR, VERIFY)).contains("accepted replacement");
         assertThat(cluster.members)
                 .noneMatch(member -> hasTheAddress(member.node().data()));
-        assertThat(as("log-trimmer", "trim " + wrong).output(1)).contains("protected");
         run(BACKUP, "backup new-archive/");
         assertThat(run("log-trimmer", "trim --archived new-archive/ --keep 0s")).doesNotStartWith("Deleted 0");
     }
