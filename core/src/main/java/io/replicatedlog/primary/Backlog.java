@@ -173,6 +173,11 @@ public final class Backlog {
         }
     }
 
+    /** Returns whether requests wait, or did a moment ago. */
+    public boolean hasQueue() {
+        return isLooking;
+    }
+
     /** Call it when more entries may be committed. */
     public void moved() {
         if (bytes > 0 || isLooking) {

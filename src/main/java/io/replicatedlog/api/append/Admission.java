@@ -1,5 +1,7 @@
 package io.replicatedlog.api.append;
 
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.primary.Backlog;
 import io.replicatedlog.runtime.HeapBudget;
 import java.util.concurrent.CompletableFuture;
@@ -14,12 +16,33 @@ import java.util.function.Supplier;
  */
 record Admission(Backlog backlog, HeapBudget heap, Executor threads) {
 
+    private static final String OWNER = "backlog";
+
+    /** A waiting request keeps its body twice. As much again is left for the bodies that are being read meanwhile. */
+    private static final int ROOM_PER_BYTE = 4;
+
     /** @param isStored whether the log has any entry of the request */
     record Written(CompletionStage<AppendResult> result, boolean isStored) {}
 
+    /**
+     * Rejects a large body before it is read, if it would find no room to wait. Parsing it first would take the processors from the
+     * admitted ones.
+     */
+    void requireRoom(long announcedBytes) {
+        if (announcedBytes > HeapBudget.FREE_BYTES && backlog.hasQueue()) {
+            try (HeapBudget.Lease lease = heap.lease(OWNER)) {
+                if (!lease.resize(ROOM_PER_BYTE * Math.min(announcedBytes, heap.bytes()))) {
+                    throw new BadRequestProblem(
+                            ProblemType.TOO_MANY_WAITING,
+                            "The nodes cannot store appends as fast as they arrive; try again in a moment");
+                }
+            }
+        }
+    }
+
     /** @param bytes of the request's entries */
     CompletionStage<AppendResult> pass(Submission submission, long bytes, Supplier<Written> write) {
-        HeapBudget.Lease lease = heap.lease("backlog");
+        HeapBudget.Lease lease = heap.lease(OWNER);
         Backlog.Ticket ticket =
                 backlog.enter(bytes, submission.timeoutMs(), () -> lease.resize(submission.heapBytes()));
         if (ticket.isAdmitted()) {

@@ -118,7 +118,7 @@ public class AppendResource {
                     Response.temporaryRedirect(primary.get().resolve(path)).build()));
         }
 
-        return appends.answer(sender, () -> {
+        return appends.answer(sender, http.getContentLengthLong(), () -> {
             // The body may be read on another thread, where the platform's objects are invalid.
             AppendCondition condition = condition(headers, stream);
             BodyFormat format = formats.of(headers.getMediaType());

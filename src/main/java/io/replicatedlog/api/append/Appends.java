@@ -120,9 +120,10 @@ public class Appends {
     }
 
     /** Submits what a route decodes, and answers the client. */
-    CompletionStage<Response> answer(Sender sender, Decoding decoding) throws IOException {
+    CompletionStage<Response> answer(Sender sender, long announcedBytes, Decoding decoding) throws IOException {
         CompletionStage<Submission> decoded;
         try {
+            admission.requireRoom(announcedBytes);
             decoded = decoding.start();
         } catch (BadRequestProblem e) {
             decoded = CompletableFuture.failedFuture(e);

@@ -71,6 +71,7 @@ public class AppendsResource {
         HeapBudget.Lease lease = heap.forResponse(http, sender.permit().caller().name());
         return appends.answer(
                 sender,
+                http.getContentLengthLong(),
                 () -> bodies.read(body, http.getContentLengthLong(), bytes -> decode(bytes, sender, forwarded, lease)));
     }
 
@@ -87,6 +88,7 @@ public class AppendsResource {
         HeapBudget.Lease lease = heap.forResponse(http, sender.permit().caller().name());
         return appends.answer(
                         sender,
+                        http.getContentLengthLong(),
                         () -> bodies.read(
                                 body,
                                 http.getContentLengthLong(),

@@ -7,6 +7,7 @@ import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.runtime.HeapBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,20 @@ class BacklogTest {
 
         assertThat(cluster.await(waiting).status()).isEqualTo(200);
         assertThat(cluster.end()).isEqualTo(end + 1);
+    }
+
+    @Test
+    void shouldNotParseALargeBodyThatCouldNotWait() {
+        append(LARGE, 1);
+        String malformed = LARGE + '"';
+        HeapBudget heap = cluster.primary.beans.get(ClientHeap.class).budget();
+        assertThat(cluster.await(append(malformed, 1)).status()).isEqualTo(400);
+
+        try (HeapBudget.Lease waiting = heap.lease("backlog")) {
+            assertThat(waiting.resize(heap.bytes() / 4 * 3 - 3 * LARGE.length()))
+                    .isTrue();
+            assertThat(cluster.await(append(malformed, 1)).status()).isEqualTo(429);
+        }
     }
 
     @Test

@@ -36,7 +36,9 @@ class OverloadBenchmark {
                     new Work(100, 1, 64, 25),
                     new Work(1_000_000, "majority", 8, 500),
                     new Work(1_000_000, 1, 8, 500))) {
-                measure(nodes.client(leader), nodes.url(leader) + "/api/v1/append", work);
+                if (work.bytes() >= Integer.getInteger("bench.minBytes", 0)) {
+                    measure(nodes.client(leader), nodes.url(leader) + "/api/v1/append", work);
+                }
             }
             assertThat(nodes.leader()).isEqualTo(leader);
         }
