@@ -177,12 +177,15 @@ class OverloadIT {
 
     @Test
     void shouldStoreOrRejectEachAppendOfManyLargeWriters() {
+        List<LogClient> writers = IntStream.range(0, 300)
+                .mapToObj(i -> (i % 3 == 0 ? secondary : primary).admin())
+                .toList();
+        connect(writers);
         long before = primary.admin().end();
         String body = LogClient.body(MEGABYTE, "majority");
 
-        List<CompletableFuture<Answer>> appends = IntStream.range(0, 300)
-                .mapToObj(i -> (i % 3 == 0 ? secondary : primary).admin().postAsync(APPEND, body))
-                .toList();
+        List<CompletableFuture<Answer>> appends =
+                writers.stream().map(writer -> writer.postAsync(APPEND, body)).toList();
 
         assertThat(stored(appends)).isPositive().isEqualTo(primary.admin().end() - before);
     }
@@ -207,6 +210,18 @@ class OverloadIT {
 
             assertPrompt("beside searches", Duration.ofMillis(500), () -> other.get("/api/v1/streams/quiet?where=a=1"));
         }
+    }
+
+    /** One after the other: so many TLS handshakes at once would take all processors from the three nodes. */
+    private static void connect(List<LogClient> clients) {
+        String next = "/api/v1/entries?waitMs=60000&from=" + primary.admin().end();
+        List<CompletableFuture<Answer>> waiting = new ArrayList<>();
+        for (LogClient client : clients) {
+            waiting.add(client.sendAsync(client.request(next).build()));
+            Pause.ofMs(40);
+        }
+        primary.admin().append("connected", 3);
+        waiting.forEach(CompletableFuture::join);
     }
 
     /** The number of appends that have succeeded. All others must have been told to retry. */
