@@ -30,7 +30,7 @@ class ArchitectureTest {
                 access: configuration rules
                 health: rules
                 metrics: access channel http rules threads tls
-                wiring: channel configuration metrics peers rocks rules threads tls
+                wiring: channel configuration metrics peers process rocks rules threads tls
                 api: access channel configuration dns http metrics peers process rules threads tls wiring
                 lifecycle: access api configuration dns http process threads tls wiring
                 testing: access api http peers threads

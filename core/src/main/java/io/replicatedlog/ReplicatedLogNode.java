@@ -56,6 +56,9 @@ import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.SortedStore;
+import io.replicatedlog.summaries.SectionFiles;
+import io.replicatedlog.summaries.Summarizer;
+import io.replicatedlog.summaries.SummaryLimits;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
@@ -86,6 +89,11 @@ import java.util.random.RandomGenerator;
  */
 public final class ReplicatedLogNode {
 
+    /** The share of one processor for building summaries. */
+    private static final int SUMMARY_PERCENT = 3;
+
+    private static final int SUMMARY_PERCENT_IF_IDLE = 70;
+
     private final Storage storage;
     private final Replica replica;
     private final PendingAppends pending;
@@ -94,6 +102,8 @@ public final class ReplicatedLogNode {
     private final ShownRecords shown;
     private final NamedStreams streams;
     private final ErasureRequests erasures;
+    private final Optional<Summarizer> summarizer;
+    private final BooleanSupplier hasIdleProcessor;
     private final Eraser eraser;
     private final TrimRequests trims;
     private final Heartbeats heartbeats;
@@ -165,6 +175,15 @@ public final class ReplicatedLogNode {
 
         default IndexLimits indexLimits() {
             return IndexLimits.DEFAULT;
+        }
+
+        default SummaryLimits summaryLimits() {
+            return SummaryLimits.DEFAULT;
+        }
+
+        /** Returns whether work in the background may take more than a small share. */
+        default boolean hasIdleProcessor() {
+            return true;
         }
 
         /** Receives the number of bytes after each read for a rewrite; may wait, to limit its rate. */
@@ -328,7 +347,16 @@ public final class ReplicatedLogNode {
 
         erasures = new ErasureRequests(
                 shown, streams, intake, config.storage().erase().rules(), runtime.clock());
-        eraser = new Eraser(shown, streams, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
+        summarizer = storage.disk()
+                .map(disk -> new Summarizer(
+                        streams.summaries(),
+                        shown,
+                        new SectionFiles(disk, 2 * config.storage().reserveBytes()),
+                        stores.summaryLimits(),
+                        runtime.clock()));
+        hasIdleProcessor = stores::hasIdleProcessor;
+        eraser = new Eraser(
+                shown, streams, summarizer, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
 
         MinimumAge minimumAge = new MinimumAge(config.storage().keep(), log, primaryLog, runtime.clock());
         trims = new TrimRequests(log, intake, minimumAge, runtime.threads().disk());
@@ -535,13 +563,24 @@ public final class ReplicatedLogNode {
                 .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         retention.ifPresent(trim -> runtime.scheduler()
                 .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
-        repeatOnDisk(runtime.keysMs(), eraser::run);
+        repeatOnDisk(
+                runtime.keysMs(),
+                () -> { // one task, because both change the summaries
+                    summarizer.ifPresent(its -> its.extend(this::summaryWorkMs));
+                    eraser.run();
+                });
         StreamRules rules = config.storage().erase().rules();
         if (!rules.expire().isEmpty()) {
             repeatOnDisk(
                     runtime.retentionMs(),
                     new Expiry(rules, storage, shown, primaryLog, erasures, runtime.clock())::run);
         }
+    }
+
+    /** Summaries only make searches quicker, so they yield to clients, and to the index that a node needs to be ready. */
+    private long summaryWorkMs() {
+        boolean isIdle = !streams.isIndexBuilding() && hasIdleProcessor.getAsBoolean();
+        return Math.max(1, runtime.keysMs() * (isIdle ? SUMMARY_PERCENT_IF_IDLE : SUMMARY_PERCENT) / 100);
     }
 
     /** Repeats a task that may take longer than its period. Its runs do not overlap. */

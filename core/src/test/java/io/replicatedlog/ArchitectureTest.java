@@ -20,18 +20,19 @@ class ArchitectureTest {
                 time: fatal
                 protocol: fatal
                 reading: fatal runtime time
-                streams: fatal reading time
+                summaries: fatal reading runtime time
+                streams: fatal reading runtime summaries time
                 idempotency: fatal reading runtime streams time
                 heartbeat: fatal protocol runtime time
                 speed: heartbeat protocol
                 storage: fatal protocol reading runtime settings time
                 secondary: fatal protocol reading storage time
                 primary: fatal heartbeat idempotency protocol reading runtime storage streams time tracing
-                consumers: fatal primary reading runtime streams time
+                consumers: fatal primary reading runtime streams summaries time
                 retention: fatal primary runtime settings storage time
-                erasure: fatal primary reading retention runtime settings storage streams time
+                erasure: fatal primary reading retention runtime settings storage streams summaries time
                 election: fatal heartbeat primary protocol reading runtime secondary speed storage time
-                .: election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings storage streams time tracing
+                .: election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings storage streams summaries time tracing
                 """);
     }
 

@@ -159,6 +159,10 @@ public class StateGauges {
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names in the index of streams", streams::count);
         gauge(
+                "replicatedlog.unsummarized.entries",
+                "Committed entries without a summary, which every prefix and filter must read",
+                () -> streams.summaries().missing(committed.get()));
+        gauge(
                 "replicatedlog.stream.index.failing",
                 "1 while the index of streams or of idempotency keys cannot be saved or read",
                 () -> streams.isIndexFailing() || primaryLog.isKeyIndexFailing() ? 1 : 0);

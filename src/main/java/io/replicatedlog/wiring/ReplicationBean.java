@@ -14,6 +14,7 @@ import io.replicatedlog.metrics.ReplicationMeters;
 import io.replicatedlog.peers.HeartbeatClients;
 import io.replicatedlog.peers.PeerConnections;
 import io.replicatedlog.primary.SecondaryReplicator;
+import io.replicatedlog.process.ProcessorLoad;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.rocks.RocksStore;
 import io.replicatedlog.rules.NodeRules;
@@ -145,6 +146,11 @@ public class ReplicationBean {
             @Override
             public void rewrote(int bytes) {
                 directory.rewrote(bytes);
+            }
+
+            @Override
+            public boolean hasIdleProcessor() {
+                return ProcessorLoad.hasRoom();
             }
 
             @Override

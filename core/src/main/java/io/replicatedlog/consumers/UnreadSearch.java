@@ -154,13 +154,18 @@ final class UnreadSearch {
     }
 
     private void scanPage(long until) {
+        long[] received = erasures.isEmpty() ? new long[0] : log.shown().log().erasures(next, until);
+        long first = log.streams()
+                .firstWithPrefix(selected.start(), next, received.length == 0 ? until : received[0])
+                .from();
         Records page;
         try {
-            page = log.shown().page(next, until, ReadLevel.COMMITTED);
+            LogPages.requireKept(log.shown().log(), next);
+            page = log.shown().page(first, until, ReadLevel.COMMITTED);
         } catch (TrimmedException e) {
             return; // the next step passes the trim
         }
-        for (long offset = next; offset < page.end(); offset++) {
+        for (long offset = first; offset < page.end(); offset++) {
             String stream = page.streamAt(offset);
             if (stream != null && name.reads(selected, stream) && page.kindAt(offset) != Entry.Kind.ERASED
                     || page.kindAt(offset) == Entry.Kind.ERASURE && isReceivedErasure(offset)) {

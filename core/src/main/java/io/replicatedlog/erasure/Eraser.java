@@ -10,6 +10,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.summaries.Summarizer;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class Eraser {
     private final Log log;
     private final WaitingReaders readers;
     private final Selections selections;
+    private final Optional<Summarizer> summarizer;
     private final long periodMs;
     private final IntConsumer pace;
     private final Clock clock;
@@ -51,11 +53,21 @@ public final class Eraser {
     /** The number of passes that have failed since the last success. */
     private int failures;
 
-    /** @param pace as in {@link ErasePlan} */
-    public Eraser(ShownRecords shown, NamedStreams streams, long periodMs, IntConsumer pace, Clock clock) {
+    /**
+     * @param summarizer empty for a log in memory
+     * @param pace as in {@link ErasePlan}
+     */
+    public Eraser(
+            ShownRecords shown,
+            NamedStreams streams,
+            Optional<Summarizer> summarizer,
+            long periodMs,
+            IntConsumer pace,
+            Clock clock) {
         this.log = shown.log();
         this.readers = shown.readers();
         this.selections = new Selections(log, streams);
+        this.summarizer = summarizer;
         this.periodMs = periodMs;
         this.pace = pace;
         this.clock = clock;
@@ -71,7 +83,7 @@ public final class Eraser {
                 plan().ifPresent(plan -> applyErasures(plan, nowMs));
             }
             if (nowMs >= trimmedDueMs) {
-                long copied = log.erase(ErasePlan.ofTrimmed(log, pace)).copiedBytes();
+                long copied = erase(ErasePlan.ofTrimmed(log, pace)).copiedBytes();
                 trimmedDueMs = nowMs + Math.min(periodMs, MIN_PAUSE_MS + copied / TRIMMED_BYTES_PER_MS);
             }
         } catch (StorageException e) {
@@ -100,8 +112,18 @@ public final class Eraser {
                 pace));
     }
 
+    /** The log comes last, because it notes that the erasures are applied. */
+    private ErasePlan.Result erase(ErasePlan plan) {
+        ErasePlan.Result summaries = summarizer.map(its -> its.erase(plan)).orElse(new ErasePlan.Result(0, true));
+        if (!summaries.isComplete()) {
+            return summaries;
+        }
+        ErasePlan.Result entries = log.erase(plan);
+        return new ErasePlan.Result(summaries.copiedBytes() + entries.copiedBytes(), entries.isComplete());
+    }
+
     private void applyErasures(ErasePlan plan, long startMs) {
-        ErasePlan.Result result = log.erase(plan);
+        ErasePlan.Result result = erase(plan);
         if (result.isComplete()) {
             failures = 0;
             erasuresDueMs = startMs + periodMs;

@@ -10,6 +10,7 @@ import io.replicatedlog.streams.IndexBehindException;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.StreamSummary;
 import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamPattern;
 import io.replicatedlog.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -18,31 +19,29 @@ import java.util.stream.LongStream;
 /** Finds the entries that an erasure selects, through the index of streams where that is quicker than reading the log. */
 record Selections(Log log, NamedStreams streams) {
 
-    /** For a prefix with more streams, the log is read instead. */
+    /** For a prefix with more streams, the summaries of the log are asked instead. */
     private static final int FEW_STREAMS = 100;
 
     private static final int PAGE_ENTRIES = 100;
 
     private static final int COUNTED_AT_ONCE = 1_000;
 
-    /**
-     * A part of the log in which an erasure may select messages.
-     *
-     * @param stream empty for any
-     */
-    record Place(String stream, long from, long before) {}
+    /** A part of the log in which an erasure may select messages. The empty prefix includes entries without a stream. */
+    record Place(StreamPattern streams, long from, long before) {}
 
     /** @param doneUntil the erasures below this offset have left no message of theirs */
     List<Place> places(Erasure erasure, long doneUntil) {
+        if (erasure.isOfOneEntry()) {
+            return List.of(new Place(StreamPattern.ofPrefix(""), erasure.before() - 1, erasure.before()));
+        }
         if (!erasure.pattern().isPrefix()) {
-            return List.of(
-                    new Place(erasure.streams(), erasure.isOfOneEntry() ? erasure.before() - 1 : 0, erasure.before()));
+            return List.of(new Place(erasure.pattern(), 0, erasure.before()));
         }
         List<StreamSummary> few = fewStreams(erasure.pattern().start()).orElse(null);
         return few == null
-                ? List.of(new Place("", erasedBefore(erasure.streams(), doneUntil), erasure.before()))
+                ? List.of(new Place(erasure.pattern(), erasedBefore(erasure.streams(), doneUntil), erasure.before()))
                 : few.stream()
-                        .map(stream -> new Place(stream.name(), stream.first(), erasure.before()))
+                        .map(stream -> new Place(StreamPattern.ofName(stream.name()), stream.first(), erasure.before()))
                         .toList();
     }
 
@@ -83,7 +82,11 @@ record Selections(Log log, NamedStreams streams) {
         long first = Math.max(from, place.from());
         long end = Math.min(until, place.before());
         try {
-            return first < end && (place.stream().isEmpty() || streams.hasEntries(place.stream(), first, end));
+            String start = place.streams().start();
+            return first < end
+                    && (place.streams().isPrefix()
+                            ? !streams.firstWithPrefix(start, first, end).isEmpty()
+                            : streams.hasEntries(start, first, end));
         } catch (IndexBehindException | StorageException e) {
             return true;
         }
@@ -97,9 +100,9 @@ record Selections(Log log, NamedStreams streams) {
     boolean hasMessage(Erasure erasure, long from) {
         long committed = streams.named(Erasure.STREAM).end();
         return places(erasure, committed).stream().anyMatch(place -> {
-            EntrySource source = place.stream().isEmpty()
-                    ? streams.withPrefix(erasure.pattern().start())
-                    : streams.named(place.stream());
+            EntrySource source = place.streams().isPrefix()
+                    ? streams.withPrefix(place.streams().start())
+                    : streams.named(place.streams().start());
             return hasMessage(source, erasure, Math.max(from, place.from()));
         });
     }

@@ -108,13 +108,34 @@ public final class NewestFirst {
     }
 
     /**
+     * Passes the entries from an offset on, which the source does not have.
+     *
+     * @param start of the log, taken after the offset was found: the source may have had trimmed entries
+     */
+    public void skipTo(long offset, long start) {
+        before = Math.min(before, Math.max(offset, start));
+    }
+
+    /** Notes that a skipped entry is erased. */
+    public void skippedErased() {
+        lacksErased = true;
+    }
+
+    /**
      * Fills the page from the log itself.
      *
+     * @param from the lowest offset to examine; at least {@link #lowest}
      * @param isOurs tests the name of a stream, or {@code null}
      */
     public void scan(
-            ShownRecords shown, ReadLevel level, Predicate<String> isOurs, boolean showsErased, EntryFilter filter) {
-        for (int count = Math.min(room(), LogPages.PAGE_ENTRIES); room() > 0; ) {
+            ShownRecords shown,
+            ReadLevel level,
+            long from,
+            Predicate<String> isOurs,
+            boolean showsErased,
+            EntryFilter filter) {
+        long wanted = from > lowest ? before - from : room(); // a few blocks are read at once
+        for (int count = (int) Math.min(wanted, LogPages.PAGE_ENTRIES); room() > 0 && before > from; ) {
             long start = shown.log().start();
             if (before <= start) {
                 end(true);
@@ -122,7 +143,7 @@ public final class NewestFirst {
             }
             Records records;
             try {
-                records = shown.page(Math.max(Math.max(lowest, start), before - count), before, level);
+                records = shown.page(Math.max(Math.max(from, start), before - count), before, level);
             } catch (TrimmedException e) {
                 continue;
             }

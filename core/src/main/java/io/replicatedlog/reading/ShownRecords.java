@@ -70,6 +70,11 @@ public final class ShownRecords {
                 .filter(erasure -> erasure.before() > from);
     }
 
+    /** The committed erasures that the files may still lack. */
+    public Erasures unapplied() {
+        return committed().erasures();
+    }
+
     private Records read(ReadLevel level, Supplier<Records> stored) {
         Turns.pass();
         while (true) {

@@ -73,7 +73,7 @@ public final class Turns {
     }
 
     /** Lets others work first, if the calling thread has a turn and its slice is over. The caller must hold no lock. */
-    static void pass() {
+    public static void pass() {
         Turn turn = CURRENT.get();
         if (turn != null) {
             turn.passIfOver();

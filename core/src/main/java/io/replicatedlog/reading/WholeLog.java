@@ -28,7 +28,7 @@ public record WholeLog(ShownRecords shown, ReadLevel level) implements EntrySour
 
     @Override
     public void fill(NewestFirst page) {
-        page.scan(shown, level, any -> true, true, EntryFilter.NONE);
+        page.scan(shown, level, page.lowest(), any -> true, true, EntryFilter.NONE);
     }
 
     @Override

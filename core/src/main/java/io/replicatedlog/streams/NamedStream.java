@@ -12,6 +12,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.search.EntryFilter;
+import io.replicatedlog.summaries.Span;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.syntax.StreamPattern;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record NamedStream(
         String name,
+        NamedStreams streams,
         Log log,
         ShownRecords shown,
         StreamIndex index,
@@ -50,14 +52,23 @@ record NamedStream(
         long[] offsets;
         Records read = null;
         long examined = 0;
+        Skips skips = skips(new Span(next, end));
         do {
             offsets = between(next, end, filter.isEmpty() ? most - entries.size() : LogPages.PAGE_ENTRIES);
             if (log.start() > start) {
                 requireKept(from); // entries that were trimmed meanwhile may be missing
             }
-            for (int i = 0; i < offsets.length && offsets[i] >= next; i++) {
+            for (int i = 0; i < offsets.length; i++) {
                 long offset = offsets[i];
+                if (offset < next) {
+                    continue;
+                }
                 if (read == null || offset >= read.end()) {
+                    next = skips.first(offset, lacksErased).from();
+                    if (next > offset) {
+                        LogPages.requireKept(log, offset);
+                        continue;
+                    }
                     read = shown.some(offset, span(offsets, i), ReadLevel.COMMITTED);
                 }
                 if (read.isEmpty()) {
@@ -76,11 +87,15 @@ record NamedStream(
                     examined += Math.max(LogPages.LOOKUP_BYTES, read.sizeAt(offset));
                 }
                 if (bytes >= enoughBytes || entries.size() == most || examined >= LogPages.MAX_EXAMINED_BYTES) {
-                    return new Page(entries, next, bytes, lacksErased);
+                    return new Page(entries, next, bytes, lacksErased || skips.hasSkippedErased(from, next));
                 }
             }
         } while ((lacksErased || !filter.isEmpty()) && offsets.length > 0);
-        return new Page(entries, Math.max(from, end), bytes, lacksErased);
+        return new Page(entries, Math.max(from, end), bytes, lacksErased || skips.hasSkippedErased(from, end));
+    }
+
+    private Skips skips(Span range) {
+        return new Skips(streams, Optional.of(StreamPattern.ofName(name)), filter, false, range);
     }
 
     /** The number of records from one entry of the stream on that are worth a single read. */
@@ -96,6 +111,8 @@ record NamedStream(
     public void fill(NewestFirst page) {
         long end = index.catchUp();
         long erasedBefore = showsErased ? 0 : erasedBefore(end);
+        long highest = page.before();
+        Skips skips = skips(new Span(page.lowest(), highest));
         while (page.room() > 0) {
             long lowest = Math.max(page.lowest(), log.start());
             long[] offsets = index.ask(end, runs -> runs.newestBetween(name, lowest, page.before()));
@@ -103,6 +120,13 @@ record NamedStream(
                 page.end(index.lacks(name, page.lowest()));
             }
             for (int i = offsets.length - 1; i >= 0 && page.room() > 0; i--) {
+                page.skipTo(
+                        skips.last(Math.min(page.before(), offsets[i] + 1), page.lacksErased())
+                                .until(),
+                        log.start());
+                if (offsets[i] >= page.before()) {
+                    continue;
+                }
                 if (!add(offsets[i], page)) {
                     break;
                 }
@@ -110,6 +134,9 @@ record NamedStream(
                     page.end(index.lacks(name, page.lowest()));
                 }
             }
+        }
+        if (!page.lacksErased() && skips.hasSkippedErased(page.before(), highest)) {
+            page.skippedErased();
         }
     }
 
@@ -130,7 +157,7 @@ record NamedStream(
     /** A search leaves erased entries out all the same, and says so. */
     @Override
     public EntrySource withErased() {
-        return new NamedStream(name, log, shown, index, extendIndex, !filter.isSearch(), filter);
+        return new NamedStream(name, streams, log, shown, index, extendIndex, !filter.isSearch(), filter);
     }
 
     @Override
@@ -139,7 +166,8 @@ record NamedStream(
                 this,
                 StreamPattern.ofName(name),
                 shown,
-                Optional.of(new NamedStream(Erasure.STREAM, log, shown, index, extendIndex, false, EntryFilter.NONE)));
+                Optional.of(new NamedStream(
+                        Erasure.STREAM, streams, log, shown, index, extendIndex, false, EntryFilter.NONE)));
     }
 
     @Override

@@ -10,6 +10,9 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.search.EntryFilter;
+import io.replicatedlog.search.Terms;
+import io.replicatedlog.summaries.Span;
+import io.replicatedlog.summaries.Summaries;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Progress;
 import io.replicatedlog.time.RetryPause;
@@ -50,6 +53,7 @@ public final class NamedStreams {
     private final SortedStore store;
     private final StreamIndex index;
     private final IndexSweeps sweeps;
+    private final Summaries summaries;
     private final long maxLagEntries;
     private final Clock clock;
     private final Progress building = new Progress("entries", 0);
@@ -99,6 +103,7 @@ public final class NamedStreams {
                 clock,
                 (name, offset) -> readers.reached(name, offset + 1));
         this.sweeps = new IndexSweeps(log, index, store, limits, clock);
+        this.summaries = new Summaries(log, source.logId());
         this.maxLagEntries = limits.maxLagEntries();
         this.extending = new WakeableTask(executor, () -> {
             extendingSinceMs = clock.nowMs();
@@ -170,7 +175,7 @@ public final class NamedStreams {
     }
 
     public EntrySource named(String name, EntryFilter filter) {
-        return new NamedStream(name, log, source.shown(), index, extendIndex, false, filter);
+        return new NamedStream(name, this, log, source.shown(), index, extendIndex, false, filter);
     }
 
     /** All streams whose names start with a prefix, to read or follow them. */
@@ -179,12 +184,28 @@ public final class NamedStreams {
     }
 
     public EntrySource withPrefix(String prefix, EntryFilter filter) {
-        return new ScannedLog(Optional.of(prefix), filter, source.shown(), false, false);
+        return new ScannedLog(Optional.of(prefix), filter, this, false, false);
     }
 
     /** The committed entries of the whole log that match a filter. */
     public EntrySource matching(EntryFilter filter) {
-        return new ScannedLog(Optional.empty(), filter, source.shown(), false, false).withErased();
+        return new ScannedLog(Optional.empty(), filter, this, false, false).withErased();
+    }
+
+    /** What lets prefixes and filters skip parts of the log. */
+    public Summaries summaries() {
+        return summaries;
+    }
+
+    ShownRecords shown() {
+        return source.shown();
+    }
+
+    /** The first part of {@code [from, until)} that may have kept entries with a prefix; empty and at the end if there is none. */
+    public Span firstWithPrefix(String prefix, long from, long until) {
+        return summaries
+                .candidates(Terms.ofPrefix(prefix), new Span(from, until))
+                .first(from);
     }
 
     /** Lists streams with entries, in the order of their names, after the name {@code after}. */

@@ -1,5 +1,6 @@
 package io.replicatedlog.streams;
 
+import io.replicatedlog.runtime.Varints;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -65,9 +66,9 @@ final class OffsetRun {
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(1 + MAX_NUMBER_BYTES * (1 + offsets.length));
         out.put((byte) (isBeginning ? 1 : 0));
-        put(out, before + 1);
+        Varints.put(out, before + 1);
         for (int i = 0; i < offsets.length; i++) {
-            put(out, offsets[i] - (i == 0 ? before : offsets[i - 1]));
+            Varints.put(out, offsets[i] - (i == 0 ? before : offsets[i - 1]));
         }
         return Arrays.copyOf(out.array(), out.position());
     }
@@ -75,32 +76,13 @@ final class OffsetRun {
     static OffsetRun decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         boolean isBeginning = in.get() == 1;
-        long before = number(in) - 1;
+        long before = Varints.get(in) - 1;
         long[] offsets = new long[in.remaining()];
         int count = 0;
         for (long offset = before; in.hasRemaining(); count++) {
-            offset += number(in);
+            offset += Varints.get(in);
             offsets[count] = offset;
         }
         return new OffsetRun(before, isBeginning, Arrays.copyOf(offsets, count));
-    }
-
-    private static void put(ByteBuffer out, long number) {
-        long rest = number;
-        for (; rest > Byte.MAX_VALUE; rest >>>= 7) {
-            out.put((byte) (rest | Byte.MIN_VALUE));
-        }
-        out.put((byte) rest);
-    }
-
-    private static long number(ByteBuffer in) {
-        long number = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = in.get();
-            number |= (long) (next & Byte.MAX_VALUE) << shift;
-            if (next >= 0) {
-                return number;
-            }
-        }
     }
 }

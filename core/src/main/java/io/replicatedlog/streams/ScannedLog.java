@@ -8,6 +8,7 @@ import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.search.EntryFilter;
+import io.replicatedlog.summaries.Span;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.syntax.StreamPattern;
 import java.util.ArrayList;
@@ -16,29 +17,34 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The committed entries that have a prefix, or match a filter, or both. Examines the log, and so needs no index.
+ * The committed entries that have a prefix, or match a filter, or both. Examines the parts of the log that its summaries do not rule out.
  *
  * @param prefix of the names of streams; empty for all entries, also those without a stream
  * @param showsErasures whether erasures pass the filter; only without a prefix
  */
 record ScannedLog(
-        Optional<String> prefix, EntryFilter filter, ShownRecords shown, boolean showsErased, boolean showsErasures)
+        Optional<String> prefix, EntryFilter filter, NamedStreams streams, boolean showsErased, boolean showsErasures)
         implements EntrySource {
 
     @Override
     public Page page(long from, int most, long enoughBytes) {
-        LogPages.requireKept(shown.log(), from);
+        LogPages.requireKept(shown().log(), from);
         long end = end();
+        Skips skips = skips(new Span(from, end));
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
         long next = from;
         boolean lacksErased = false;
-        for (long examined = 0; examined < LogPages.MAX_EXAMINED_BYTES; ) {
-            Records records = shown.page(next, end, ReadLevel.COMMITTED);
+        boolean isFull = false;
+        for (long examined = 0; next < end && !isFull && examined < LogPages.MAX_EXAMINED_BYTES; ) {
+            Span span = skips.first(next, lacksErased);
+            LogPages.requireKept(shown().log(), next);
+            next = span.from();
+            Records records = shown().page(next, span.until(), ReadLevel.COMMITTED);
             if (records.isEmpty()) {
                 break;
             }
-            for (; next < records.end(); next++) {
+            for (; next < records.end() && !isFull; next++) {
                 if (prefix.isPresent() && !isOurs(records.streamAt(next))) {
                     continue;
                 }
@@ -48,14 +54,20 @@ record ScannedLog(
                         || showsErasures && records.kindAt(next) == Entry.Kind.ERASURE) {
                     entries.add(records.entryAt(next));
                     bytes += records.messageSizeAt(next);
-                    if (entries.size() >= most || bytes >= enoughBytes) {
-                        return new Page(entries, next + 1, bytes, lacksErased);
-                    }
+                    isFull = entries.size() >= most || bytes >= enoughBytes;
                 }
             }
             examined += records.sizeInBytes();
         }
-        return new Page(entries, next, bytes, lacksErased);
+        return new Page(entries, next, bytes, lacksErased || skips.hasSkippedErased(from, next));
+    }
+
+    private Skips skips(Span range) {
+        return new Skips(streams, prefix.map(StreamPattern::ofPrefix), filter, showsErasures, range);
+    }
+
+    private ShownRecords shown() {
+        return streams.shown();
     }
 
     /** @param name of a stream, or {@code null} */
@@ -65,50 +77,59 @@ record ScannedLog(
 
     @Override
     public void fill(NewestFirst page) {
-        page.scan(shown, ReadLevel.COMMITTED, this::isOurs, showsErased, filter);
+        long end = page.before();
+        Skips skips = skips(new Span(page.lowest(), end));
+        while (page.room() > 0) {
+            Span span = skips.last(page.before(), page.lacksErased());
+            page.skipTo(span.until(), shown().log().start());
+            page.scan(shown(), ReadLevel.COMMITTED, span.from(), this::isOurs, showsErased, filter);
+        }
+        if (!page.lacksErased() && skips.hasSkippedErased(page.before(), end)) {
+            page.skippedErased();
+        }
     }
 
     /** A search leaves erased entries out all the same, and says so. */
     @Override
     public EntrySource withErased() {
-        return new ScannedLog(prefix, filter, shown, !filter.isSearch(), showsErasures);
+        return new ScannedLog(prefix, filter, streams, !filter.isSearch(), showsErasures);
     }
 
     @Override
     public EntrySource withErasures() {
         return prefix.isPresent()
-                ? new WithErasures(this, StreamPattern.ofPrefix(prefix.get()), shown, Optional.empty())
-                : new ScannedLog(prefix, filter, shown, showsErased, true);
+                ? new WithErasures(this, StreamPattern.ofPrefix(prefix.get()), shown(), Optional.empty())
+                : new ScannedLog(prefix, filter, streams, showsErased, true);
     }
 
     @Override
     public boolean lacksErased(long from) {
         return !showsErased
-                && shown.erasuresOf(from).anyMatch(erasure -> prefix.isEmpty() || maySelect(erasure, prefix.get()));
+                && shown().erasuresOf(from).anyMatch(erasure -> prefix.isEmpty() || maySelect(erasure, prefix.get()));
     }
 
     private boolean maySelect(Erasure erasure, String start) {
         if (!erasure.isOfOneEntry()) {
             return erasure.streams().startsWith(start) || erasure.pattern().matches(start);
         }
-        Records one = shown.log().read(erasure.before() - 1, 1, 1);
+        Records one = shown().log().read(erasure.before() - 1, 1, 1);
         return !one.isEmpty() && isOurs(one.streamAt(one.first()));
     }
 
     @Override
     public long first() {
-        return shown.log().start();
+        return shown().log().start();
     }
 
     @Override
     public long end() {
-        return shown.readers().end(ReadLevel.COMMITTED);
+        return shown().readers().end(ReadLevel.COMMITTED);
     }
 
     /** Any committed entry ends the wait. */
     @Override
     public CompletableFuture<Void> await(long from) {
-        return shown.readers().await(ReadLevel.COMMITTED, from);
+        return shown().readers().await(ReadLevel.COMMITTED, from);
     }
 
     @Override

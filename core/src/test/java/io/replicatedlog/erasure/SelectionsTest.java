@@ -7,6 +7,7 @@ import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamPattern;
 import io.replicatedlog.time.ManualTime;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -68,8 +69,10 @@ class SelectionsTest {
         Selections blind =
                 new Selections(sample.stored, SampleStreams.of(sample.stored, new CommittedOffset(3), neverWaiting));
 
-        assertThat(blind.places(new Erasure("cart*", 3), 0)).containsExactly(new Selections.Place("", 0, 3));
-        assertThat(blind.overlaps(new Selections.Place("cart", 0, 3), 0, 3)).isTrue();
+        assertThat(blind.places(new Erasure("cart*", 3), 0))
+                .containsExactly(new Selections.Place(StreamPattern.of("cart*"), 0, 3));
+        assertThat(blind.overlaps(new Selections.Place(StreamPattern.of("cart"), 0, 3), 0, 3))
+                .isTrue();
         assertThat(blind.lacksStreams(new Erasure("cart", 3))).isFalse();
     }
 

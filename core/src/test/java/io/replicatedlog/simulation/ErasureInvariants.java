@@ -7,10 +7,12 @@ import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.search.EntryFilter;
 import io.replicatedlog.streams.IndexBehindException;
 import io.replicatedlog.syntax.Erasure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** No read of a node shows an erased message after a read could see the erasure, and no other message is ever lost. */
@@ -72,11 +74,24 @@ final class ErasureInvariants {
         String stream = STREAMS.get(run.random.nextInt(STREAMS.size()));
         String prefix = stream.substring(0, 1);
         checkSource(node.process().streams().withPrefix(prefix), committed, name -> name.startsWith(prefix));
+        checkSearch(committed);
         try {
             checkSource(node.process().streams().named(stream), committed, stream::equals);
         } catch (IndexBehindException | StorageException e) {
             // The index is damaged, and is built again.
         }
+    }
+
+    /** The summaries rule every message out, and must still lead to the erased ones. */
+    private void checkSearch(List<Entry> committed) {
+        EntryFilter nothing = EntryFilter.of(List.of("no=match"), List.of(), Optional.empty(), false);
+        assertThat(node.process()
+                        .streams()
+                        .matching(nothing)
+                        .page(node.log().start(), 1, 1)
+                        .lacksErased())
+                .as("a search on %s says that it lacks erased entries", node)
+                .isEqualTo(committed.stream().anyMatch(entry -> entry.kind() == Entry.Kind.ERASED));
     }
 
     private void checkSource(EntrySource source, List<Entry> committed, Predicate<String> hasStream) {

@@ -18,6 +18,7 @@ import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.FaultyStore;
 import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.SortedStore;
+import io.replicatedlog.summaries.SummaryLimits;
 import io.replicatedlog.tracing.Tracing;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -163,6 +164,11 @@ final class NodeFactory {
             @Override
             public IndexLimits indexLimits() {
                 return INDEX;
+            }
+
+            @Override
+            public SummaryLimits summaryLimits() {
+                return new SummaryLimits(3, 4, 1_000);
             }
 
             @Override

@@ -96,6 +96,11 @@ public final class EntryFilter {
         return !isSearch() && !hidesPositions;
     }
 
+    /** What a block needs to have a match. A text to contain rules no block out. */
+    public TermQuery terms() {
+        return writer.map(Terms::ofWriter).orElse(TermQuery.ANY).and(Terms.ofValues(paths, values));
+    }
+
     /** Tests the entry at an offset, which must be in the records. */
     public boolean matches(Records records, long offset) {
         return (!readsMessages() || matches(records.messageAt(offset)))

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -40,6 +41,12 @@ public final class JsonValues {
      */
     record Value(int wanted, String member, String text, boolean isNumber) {}
 
+    @FunctionalInterface
+    interface Visitor {
+        /** @param path has a dot behind each name. Like the text, it is valid only during the call */
+        void visit(StringBuilder path, boolean isNumber, Supplier<String> text);
+    }
+
     /** Returns whether a text can be a path. One that looks like another syntax is none, because it would find nothing. */
     static boolean isPath(String path) {
         return !path.isEmpty()
@@ -63,18 +70,23 @@ public final class JsonValues {
      * @return whether the message {@link #isJson}; if not, the values do not count
      */
     static boolean find(List<String> paths, String message, Consumer<Value> found) {
+        return each(message, (path, isNumber, text) -> add(paths, path, isNumber, text, found));
+    }
+
+    /** As {@link #find}, for all values. */
+    static boolean each(String message, Visitor visitor) {
         String json = (message.startsWith("\uFEFF") ? message.substring(1) : message).stripLeading();
         if (!json.startsWith("{") && !json.startsWith("[")) {
             return false;
         }
         try (JsonParser parser = PARSERS.createParser(new StringReader(json))) {
-            return read(parser, paths, found);
+            return read(parser, visitor);
         } catch (JsonException e) {
             return false;
         }
     }
 
-    private static boolean read(JsonParser parser, List<String> paths, Consumer<Value> found) {
+    private static boolean read(JsonParser parser, Visitor visitor) {
         StringBuilder path = new StringBuilder(); // each name has a dot behind it
         Deque<Integer> enclosing = new ArrayDeque<>(); // the lengths of the path
         while (parser.hasNext()) {
@@ -86,7 +98,8 @@ public final class JsonValues {
                     path.setLength(enclosing.element());
                     path.append(Accents.composed(parser.getString())).append('.');
                 }
-                case VALUE_STRING, VALUE_NUMBER, VALUE_TRUE, VALUE_FALSE -> add(paths, path, parser, event, found);
+                case VALUE_STRING, VALUE_NUMBER, VALUE_TRUE, VALUE_FALSE ->
+                    visitor.visit(path, event == JsonParser.Event.VALUE_NUMBER, () -> text(parser, event));
                 case VALUE_NULL -> {}
             }
             if (enclosing.size() > MAX_DEPTH) {
@@ -97,7 +110,7 @@ public final class JsonValues {
     }
 
     private static void add(
-            List<String> paths, StringBuilder path, JsonParser parser, JsonParser.Event value, Consumer<Value> found) {
+            List<String> paths, StringBuilder path, boolean isNumber, Supplier<String> value, Consumer<Value> found) {
         String text = null; // shared by all paths that have the value
         for (int i = 0; i < paths.size(); i++) {
             int length = paths.get(i).length();
@@ -106,12 +119,8 @@ public final class JsonValues {
                     && paths.get(i).equals(path.substring(0, length))) {
                 // Only the beginning of a long name, or each value of an array would copy all of it.
                 int end = Math.min(path.length() - 1, length + MAX_MEMBER_CHARS);
-                text = text == null ? text(parser, value) : text;
-                found.accept(new Value(
-                        i,
-                        end > length ? path.substring(length + 1, end) : "",
-                        text,
-                        value == JsonParser.Event.VALUE_NUMBER));
+                text = text == null ? value.get() : text;
+                found.accept(new Value(i, end > length ? path.substring(length + 1, end) : "", text, isNumber));
             }
         }
     }

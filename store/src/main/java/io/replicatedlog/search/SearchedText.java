@@ -47,6 +47,11 @@ final class SearchedText {
         if (!ignoresCase) {
             return isAscii ? text : Accents.composed(text);
         }
+        return inOneCase(text);
+    }
+
+    /** The same for all texts that are equal if case is ignored. */
+    static String inOneCase(String text) {
         String small = text.toLowerCase(Locale.ROOT);
         return isAscii(small) ? small : inOneSpelling(small);
     }

@@ -18,7 +18,10 @@ final class SearchedValue {
     /** Each equal number without an exponent has this text in it. */
     private final String digits;
 
+    private final int hash;
+
     SearchedValue(String value, boolean ignoresCase) {
+        this.hash = hash(ignoresCase ? value : Accents.composed(value));
         this.text = new SearchedText(value, ignoresCase);
         this.number = parse(value).map(BigDecimal::stripTrailingZeros);
         this.digits = number.filter(some -> Math.abs(some.scale()) <= MAX_NUMBER_CHARS)
@@ -26,10 +29,22 @@ final class SearchedValue {
                 .orElse(value);
     }
 
+    /** A value matches only if this is the {@link #hash(String)} of its text, or of that text with composed accents. */
+    int hash() {
+        return hash;
+    }
+
+    /** The same for equal numbers, and for texts that differ only in case. */
+    static int hash(String value) {
+        String small = SearchedText.inOneCase(value);
+        Optional<BigDecimal> number = parse(small);
+        return number.isPresent() ? number.get().stripTrailingZeros().hashCode() : small.hashCode();
+    }
+
     private static Optional<BigDecimal> parse(String value) {
-        return value.length() <= MAX_NUMBER_CHARS && NUMBER.matcher(value).matches()
-                ? Optional.of(new BigDecimal(value))
-                : Optional.empty();
+        boolean mayBeNumber =
+                !value.isEmpty() && value.length() <= MAX_NUMBER_CHARS && isDigit(value.charAt(value.length() - 1));
+        return mayBeNumber && NUMBER.matcher(value).matches() ? Optional.of(new BigDecimal(value)) : Optional.empty();
     }
 
     boolean matches(JsonValues.Value value) {

@@ -170,7 +170,10 @@ final class Segment implements Closeable {
             throw new IndexOutOfBoundsException(from + " is not in [" + first + ", " + tip.end() + ")");
         }
         SegmentIndex.Place start = index.floor(from);
-        long wanted = (long) SegmentIndex.INTERVAL_BYTES + maxBytes;
+        long entriesBytes = maxEntries < tip.end() - from
+                ? index.floor(from + maxEntries).position() - start.position()
+                : Long.MAX_VALUE;
+        long wanted = SegmentIndex.INTERVAL_BYTES + Math.min(maxBytes, entriesBytes);
         while (true) {
             ByteBuffer bytes = load(start.position(), (int) Math.min(wanted, tip.size() - start.position()));
             Run run = new Run(first, bytes, start, tip);
