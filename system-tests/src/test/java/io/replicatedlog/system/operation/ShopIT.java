@@ -196,8 +196,9 @@ class ShopIT {
         AppendOptions plain = new AppendOptions();
         String key = UUID.randomUUID().toString();
         String token = TOKENS.named("billing", "log-writer:report"); // the keys of a limited token belong to its name
-        try (LogClient billing =
-                LogClient.builder(url(LOG_PORT)).token(() -> token).build()) {
+        try (LogClient billing = LogClient.builder(url(LOG_PORT), url(LOG_PORT + 1), url(LOG_PORT + 2))
+                .token(() -> token)
+                .build()) {
             billing.stream("report")
                     .append("sent", plain.key(key))
                     .toCompletableFuture()
@@ -251,7 +252,7 @@ class ShopIT {
                 place + "; curl -s http://localhost:8180/orders/gone",
                 "exists already\n…order-gone has erased entries, so its state is unknown…"));
         cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/next; ship next", "placed\nshipped"));
-        assertThat(run(seal + "; " + audit.formatted("verify") + urls))
+        assertThat(run(seal + "; " + audit.formatted("verify") + " --keep 0s" + urls))
                 .containsPattern(
                         "erasure \\d+ of order-gone before offset \\d+, at \\S+ by operator; reason: request 4711")
                 .contains("3 of them erased");

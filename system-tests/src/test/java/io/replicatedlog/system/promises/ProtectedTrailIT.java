@@ -37,6 +37,9 @@ class ProtectedTrailIT {
 
     private SecuredCluster cluster;
 
+    /** The offset of the protected entry. */
+    private long opened;
+
     @Test
     void shouldProtectTheTrailAndBringItBack() throws Exception {
         Map<String, String> settings = Map.of(
@@ -50,7 +53,9 @@ class ProtectedTrailIT {
             cluster = started;
             cluster.start();
             Member first = cluster.awaitPrimary();
-            first.admin().append("audit-cases", "clerk 7 opened case 17", 3, 30_000);
+            opened = first.admin()
+                    .append("audit-cases", "clerk 7 opened case 17", 3, 30_000)
+                    .offset();
             first.admin().append("customer-17", "lives at 1 Main Street", 3, 30_000);
             run(
                     "log-consumer:mailer log-reader:customer-*",
@@ -72,7 +77,7 @@ class ProtectedTrailIT {
     private void assertRefused() {
         assertThat(as(ADMIN, "erase audit-* --timeout 60").output(1))
                 .contains("replicatedlog.protect has the rule audit-*");
-        assertThat(as(ADMIN, "trim 1 --timeout 60").output(1)).contains("protected streams (audit-*)");
+        assertThat(as(ADMIN, "trim --timeout 60 " + (opened + 1)).output(1)).contains("protected streams (audit-*)");
     }
 
     private void eraseACustomer() {
