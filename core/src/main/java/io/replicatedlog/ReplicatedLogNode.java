@@ -566,8 +566,11 @@ public final class ReplicatedLogNode {
         repeatOnDisk(
                 runtime.keysMs(),
                 () -> { // one task, because both change the summaries
-                    summarizer.ifPresent(its -> its.extend(this::summaryWorkMs));
-                    eraser.run();
+                    try {
+                        summarizer.ifPresent(its -> its.extend(this::summaryWorkMs));
+                    } finally {
+                        eraser.run();
+                    }
                 });
         StreamRules rules = config.storage().erase().rules();
         if (!rules.expire().isEmpty()) {

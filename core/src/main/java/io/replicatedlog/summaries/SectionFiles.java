@@ -5,6 +5,7 @@ import static java.util.logging.Level.FINE;
 import io.replicatedlog.log.TooManyFilesException;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -17,6 +18,8 @@ public final class SectionFiles {
 
     private static final Logger LOG = Logger.getLogger(SectionFiles.class.getName());
 
+    private static final String ERASED = "summaries-erased";
+
     private final Disk disk;
     private final long reserveBytes;
     private final Set<String> names = new HashSet<>();
@@ -27,9 +30,24 @@ public final class SectionFiles {
         this.reserveBytes = reserveBytes;
     }
 
-    /** The files with an intact header, in order. */
-    List<SectionFile> list() throws IOException {
+    /**
+     * The files with an intact header, in order. There are none if the log has applied an erasure that they have missed, as while the node
+     * ran a release without summaries.
+     *
+     * @param erasedUntil of the log
+     */
+    List<SectionFile> list(long erasedUntil) throws IOException {
         disk.list().stream().filter(SectionFile.NAME.asMatchPredicate()).forEach(names::add);
+        long noted = disk.read(ERASED)
+                .filter(bytes -> bytes.length == Long.BYTES)
+                .map(bytes -> ByteBuffer.wrap(bytes).getLong())
+                .orElse(0L);
+        if (noted < erasedUntil) {
+            retain(List.of());
+        }
+        if (noted != erasedUntil) {
+            noteErased(erasedUntil);
+        }
         List<SectionFile> found = new ArrayList<>();
         for (String name : names.stream().sorted().toList()) {
             try {
@@ -44,6 +62,15 @@ public final class SectionFiles {
             }
         }
         return found;
+    }
+
+    /** Notes that no file lacks an erasure below this offset. After a failure, the next start builds them again. */
+    void noteErased(long until) {
+        try {
+            disk.replace(ERASED, ByteBuffer.allocate(Long.BYTES).putLong(until).array());
+        } catch (IOException e) {
+            LOG.log(FINE, "Cannot note the erasures of the summaries", e);
+        }
     }
 
     /** Creates or replaces a file; durable on return. */

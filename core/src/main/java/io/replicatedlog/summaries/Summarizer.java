@@ -88,7 +88,7 @@ public final class Summarizer {
         isLoaded = false;
         if (summaries.clear()) {
             long end = 0;
-            for (SectionFile file : files.list()) {
+            for (SectionFile file : files.list(log.erasedUntil())) {
                 Origin origin = file.format().origin();
                 if (file.first() >= end
                         && summaries.isOfLog(origin)
@@ -140,7 +140,7 @@ public final class Summarizer {
         }
         Records records = shown.page(from, available.until(), ReadLevel.COMMITTED);
         if (records.isEmpty() || records.end() == committed && committed < end) {
-            tooFew = available;
+            tooFew = committed < end ? available : tooFew; // otherwise the log was replaced
             return Optional.empty();
         }
         return Optional.of(Block.of(from, records.end(), List.of(records)));
@@ -184,6 +184,9 @@ public final class Summarizer {
                     }
                 }
                 files.retain(summaries.sections.values());
+                if (plan.until() > 0) {
+                    files.noteErased(plan.until());
+                }
             }
             return new ErasePlan.Result(copied, true);
         } catch (IOException | StorageException | TrimmedException e) {

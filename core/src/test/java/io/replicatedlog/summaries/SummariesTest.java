@@ -99,6 +99,25 @@ class SummariesTest extends SummarizedNode {
     }
 
     @Test
+    void shouldKeepRewrittenSectionsButNoneThatHaveMissedAnErasure() throws IOException {
+        String affected = summaryFiles().get(1);
+        byte[] before = files.content(affected);
+        erase("quiet:user-1");
+        time.advance(1_000);
+        byte[] rewritten = files.content(affected);
+        append("later", "so that a new file would differ");
+        start();
+        assertThat(files.content(affected)).isEqualTo(rewritten);
+
+        files.put(affected, before);
+        files.remove("summaries-erased");
+        start();
+
+        assertThat(missing()).isLessThan(summaryLimits.blockEntries());
+        assertSummariesAreExact();
+    }
+
+    @Test
     void shouldDeleteASectionThatAFullDiskKeepsFromBeingRewritten() {
         String affected = summaryFiles().get(1);
         files.reserve(files.usableBytes() - (4 << 20));
