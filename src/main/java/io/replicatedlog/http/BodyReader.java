@@ -52,6 +52,14 @@ public final class BodyReader {
      */
     private static final int TINY_BYTES = 16 * 1024;
 
+    /**
+     * A body is copied several times before it is stored. Counting that while it arrives also limits the threads that decrypt at once: a
+     * hundred of them delay heartbeats by seconds.
+     */
+    private static final int COPIES = 4;
+
+    private static final int MAX_COPIES_BYTES = 5 << 20;
+
     private final int maxBytes;
     private final long heapBytes;
     private final HeapBudget heap;
@@ -123,7 +131,8 @@ public final class BodyReader {
      */
     HeapBudget.Lease reserve(long announcedBytes) {
         HeapBudget.Lease held = heap.lease("bodies");
-        hold(held, HeapBudget.withOverhead(announcedBytes), 0);
+        long bytes = HeapBudget.withOverhead(announcedBytes);
+        hold(held, bytes == 0 ? 0 : bytes + Math.min(COPIES * announcedBytes, MAX_COPIES_BYTES), 0);
         return held;
     }
 

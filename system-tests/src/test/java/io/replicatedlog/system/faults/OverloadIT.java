@@ -12,8 +12,11 @@ import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.ProcessUsage;
+import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.StalledClients;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -176,18 +180,38 @@ class OverloadIT {
     }
 
     @Test
-    void shouldStoreOrRejectEachAppendOfManyLargeWriters() {
-        List<LogClient> writers = IntStream.range(0, 300)
-                .mapToObj(i -> (i % 3 == 0 ? secondary : primary).admin())
-                .toList();
-        connect(writers);
+    void shouldStoreOrRejectEachAppendOfManyLargeWriters(@TempDir Path folder) throws IOException {
         long before = primary.admin().end();
-        String body = LogClient.body(MEGABYTE, "majority");
+        Path body = Files.writeString(folder.resolve("body.json"), LogClient.body(MEGABYTE, "majority"));
 
-        List<CompletableFuture<Answer>> appends =
-                writers.stream().map(writer -> writer.postAsync(APPEND, body)).toList();
+        // One process of curl, because Java's client would take most of the processor time from the nodes on the same
+        // machine.
+        List<String> responses = new Program(
+                        "curl",
+                        "--silent",
+                        "--parallel",
+                        "--parallel-immediate",
+                        "--parallel-max",
+                        "300",
+                        "--cacert",
+                        cluster.authority().toString(),
+                        "--oauth2-bearer",
+                        cluster.token(),
+                        "--json",
+                        "@" + body,
+                        "--write-out",
+                        "\\nstatus %{http_code} %header{retry-after}\\n",
+                        primary.url() + APPEND + "#[1-200]",
+                        secondary.url() + APPEND + "#[1-100]")
+                .output()
+                .lines()
+                .filter(line -> line.startsWith("status "))
+                .toList();
 
-        assertThat(stored(appends)).isPositive().isEqualTo(primary.admin().end() - before);
+        long stored = responses.stream().filter("status 200 "::equals).count();
+        System.out.println(stored + " of 300 stored");
+        assertThat(responses).hasSize(300).allMatch(response -> response.matches("status (200 |429 \\d+)"));
+        assertThat(stored).isPositive().isEqualTo(primary.admin().end() - before);
     }
 
     @Test
@@ -210,18 +234,6 @@ class OverloadIT {
 
             assertPrompt("beside searches", Duration.ofMillis(500), () -> other.get("/api/v1/streams/quiet?where=a=1"));
         }
-    }
-
-    /** One after the other: so many TLS handshakes at once would take all processors from the three nodes. */
-    private static void connect(List<LogClient> clients) {
-        String next = "/api/v1/entries?waitMs=60000&from=" + primary.admin().end();
-        List<CompletableFuture<Answer>> waiting = new ArrayList<>();
-        for (LogClient client : clients) {
-            waiting.add(client.sendAsync(client.request(next).build()));
-            Pause.ofMs(40);
-        }
-        primary.admin().append("connected", 3);
-        waiting.forEach(CompletableFuture::join);
     }
 
     /** The number of appends that have succeeded. All others must have been told to retry. */

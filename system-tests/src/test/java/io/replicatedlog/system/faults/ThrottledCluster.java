@@ -185,6 +185,11 @@ public final class ThrottledCluster implements AutoCloseable {
         return trust;
     }
 
+    /** The same as a PEM file. */
+    public Path authority() {
+        return files.resolve("ca.pem");
+    }
+
     public List<Host> others(Host one) {
         return hosts.stream().filter(host -> !host.equals(one)).toList();
     }
@@ -225,7 +230,7 @@ public final class ThrottledCluster implements AutoCloseable {
     public Program command(Host host, String... arguments) {
         return Program.jar(arguments)
                 .with("REPLICATEDLOG_URL", host.url())
-                .with("REPLICATEDLOG_CACERT", files.resolve("ca.pem").toString())
+                .with("REPLICATEDLOG_CACERT", authority().toString())
                 .with("REPLICATEDLOG_TOKEN", token);
     }
 
