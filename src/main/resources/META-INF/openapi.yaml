@@ -2435,12 +2435,12 @@ components:
         acknowledged:
           type: integer
           format: int64
-          description: The secondary holds everything below this offset
+          description: The secondary holds everything below this offset; 0 until it has answered this primary
           examples: [18]
         lag:
           type: integer
           format: int64
-          description: The number of entries that the secondary lacks
+          description: The number of entries that the secondary has not acknowledged
           examples: [0]
         remainingSeconds:
           type: integer

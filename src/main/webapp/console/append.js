@@ -15,11 +15,18 @@ export class Append {
     this.last = null;
     this.cluster = null;
     this.stream = '';
+    /** The message and stream of an append that has not succeeded, and its idempotency key. */
+    this.attempt = null;
+    this.isSending = false;
     const draft = () => ({ message: $('message').value, stream: $('append-stream').value || undefined, w: Number($('w').value) });
     $('open-append').addEventListener('click', () => this.open($('append').hidden));
     $('append-form').addEventListener('submit', async (event) => {
       event.preventDefault();
-      if (await this.send(draft(), this.cluster)) $('message').value = '';
+      if (this.isSending) return;
+      this.isSending = true;
+      const sending = draft();
+      if (await this.send(sending, this.cluster) && $('message').value === sending.message) $('message').value = '';
+      this.isSending = false;
       sent();
     });
     $('append-curl').addEventListener('click', () => {
@@ -29,7 +36,9 @@ export class Append {
 
   /** @param stream the one that the page shows */
   offer(mayWrite, stream = '') {
-    this.stream = stream.endsWith('*') ? '' : stream;
+    const shown = stream.endsWith('*') ? '' : stream;
+    if (shown !== this.stream) $('append-stream').value = shown;
+    this.stream = shown;
     $('open-append').hidden = !mayWrite;
     if (!mayWrite) this.open(false);
   }
@@ -49,18 +58,22 @@ export class Append {
   async send(draft, { role, epoch }) {
     this.tell('', 'Appending …');
     this.last = null;
+    const content = JSON.stringify([draft.message, draft.stream]);
+    if (this.attempt?.content !== content) this.attempt = { content, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
     try {
       const { offset, acks } = await json('api/v1/append', {
         method: 'POST',
-        headers: { 'Content-Type': 'application/json' },
+        headers: { 'Content-Type': 'application/json', 'Idempotency-Key': this.attempt.key },
         body: JSON.stringify({ ...draft, timeoutMs: role === 'PRIMARY' ? 0 : STORED_WITHIN_MS }),
       });
       this.last = { offset, w: draft.w, acks, epoch, isOver: false };
+      this.attempt = null;
       return true;
     } catch (e) {
-      this.tell('bad', e instanceof Refused && e.appended === 'no' ? `Refused: ${e.message}`
-        : `Unknown outcome${e instanceof Refused ? ` (${e.message})` : ''}: check the entries before you send the`
-          + ' message again');
+      this.attempt.isInDoubt ||= !(e instanceof Refused && e.appended === 'no');
+      this.tell('bad', this.attempt.isInDoubt
+        ? `Unknown outcome${e instanceof Refused ? ` (${e.message})` : ''}: send the same message again, and it is stored only once`
+        : `Refused: ${e.message}`);
       return false;
     }
   }
@@ -83,7 +96,7 @@ export class Append {
       .map(({ url, holds }) => [host(url), holds > last.offset]);
     const holders = cluster.role === 'PRIMARY' ? known : [...known, ['a majority', isCommitted]];
     const held = Math.max(last.acks, known.filter(([, holds]) => holds).length);
-    this.tell(held >= last.w ? 'good' : '', `${name}: stored on ${held} of ${last.w} requested nodes`, holders);
+    this.tell(held >= last.w ? 'good' : '', `${name}: stored on ${held > last.w ? `${held} nodes, ${last.w} requested` : `${held} of ${last.w} requested nodes`}`, holders);
     last.isOver = holders.every(([, holds]) => holds);
   }
 

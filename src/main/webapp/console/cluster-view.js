@@ -12,6 +12,9 @@ import { drawPrimary } from './state.js';
 
 const SAMPLE_MS = 1000;
 
+/** No node is preselected, because without a primary the page cannot tell which ones are alive. */
+const NO_CHOICE = ['', 'Choose a node'];
+
 export class ClusterView {
   #picture = new Picture($('log'));
   #epochs = new Epochs();
@@ -61,8 +64,8 @@ export class ClusterView {
     drawEvents($('events'), cluster, told ?? cluster, runs);
     $('figure-latency').hidden = cluster.role !== 'PRIMARY';
     const choice = (/** @type {string} */ url) => [url, host(url)];
-    offer($('next'), cluster.members.filter((/** @type {string} */ url) => url !== cluster.primary).map(choice));
-    offer($('old'), [...cluster.members, ...cluster.learners].map(choice));
+    offer($('next'), [NO_CHOICE, ...cluster.members.filter((/** @type {string} */ url) => url !== cluster.primary).map(choice)]);
+    offer($('old'), [NO_CHOICE, ...[...cluster.members, ...cluster.learners].map(choice)]);
     this.#learn(cluster);
   }
 

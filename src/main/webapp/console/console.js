@@ -11,6 +11,7 @@ import { nodesOf } from './nodes.js';
 import { OverviewView } from './overview-view.js';
 import { $, entitle, field, host, say, time } from './page.js';
 import { Rights } from './rights.js';
+import { focusFirstRow } from './row-keys.js';
 import { drawHealth, drawLost, drawTrouble } from './state.js';
 
 const QUIET_MS = 1000;
@@ -92,6 +93,7 @@ function show() {
   drawCaller(cluster.caller);
   appended.show(cluster, nodes);
   views.overview.draw(told ?? cluster);
+  views.entries.draw(cluster);
   views.cluster.draw(cluster, told, nodes, appended.last?.offset ?? null);
 }
 
@@ -117,6 +119,7 @@ function route() {
     $(`to-${name}`).setAttribute('aria-current', isShown ? 'page' : 'false');
     if (isShown) views[name].show(parameters, rights);
   }
+  say($('skip-to-view'), view === 'entries' ? 'Skip to the entries' : 'Skip to the view');
   for (const part of ['health', 'caller']) $(part).hidden ||= cluster === null;
   appended.offer(cluster !== null && rights.maySome('writer'), parameters.stream);
 }
@@ -133,7 +136,7 @@ $('forget').addEventListener('click', () => {
 });
 $('skip-to-view').addEventListener('click', (event) => {
   event.preventDefault(); // the address stays
-  document.querySelector('main').focus();
+  if ($('entries-view').hidden || !focusFirstRow()) document.querySelector('main').focus();
 });
 addEventListener('hashchange', () => {
   route();

@@ -2,8 +2,9 @@
 
 import { address } from './address.js';
 import { json, Refused } from './api.js';
-import { $, element, field, list, number, say, span, time } from './page.js';
+import { $, digits, element, field, list, number, say, span, time } from './page.js';
 import { ask } from './question.js';
+import { followRetry } from './retry-outcome.js';
 import { Rights } from './rights.js';
 
 /**
@@ -75,12 +76,19 @@ export class ConsumersView {
 
   /**
    * @param {string} which
-   * @param {object} body
+   * @param {{ offsets?: number[] }} body
    */
   #askRetry(which, body) {
-    const { name, owner } = this.#one;
-    this.#ask(`Retry ${which}`, `${name} handles ${which} again, before any other entry${owner ? '' : ', once an instance runs'}. `
-      + 'An entry that fails again is set aside again.', 'retry', body);
+    const before = this.#one;
+    const { name, owner, position, failedEntries } = before;
+    const offsets = body.offsets ?? failedEntries.map(({ offset }) => offset);
+    const isRetried = (/** @type {number} */ offset) => offsets.includes(offset) || (!body.offsets && offset < position);
+    ask({
+      what: `Retry ${which}`,
+      effect: `${name} handles ${which} again, before any other entry${owner ? '' : ', once an instance runs'}. An entry that fails again is set aside again.`,
+      run: () => post(name, 'retry', body),
+      follow: (tell) => followRetry(path(name), before, isRetried, tell),
+    }, $('changed'));
   }
 
   /**
@@ -94,7 +102,7 @@ export class ConsumersView {
   }
 
   async #askRewind() {
-    const [offset, at] = [field('rewind-offset').value, field('rewind-time').value];
+    const [offset, at] = [digits(field('rewind-offset').value), field('rewind-time').value];
     if ((offset === '') === (at === '')) throw new Error('Give either an offset or a time');
     const { name } = this.#one;
     const target = offset ? { to: Number(offset) } : { since: new Date(at).toISOString() };
@@ -267,7 +275,7 @@ function fillItem(place, entry, state, mayChange) {
   place.dataset.offset = String(entry.offset);
   point(place.querySelector('a'), entry, 'Entry');
   say(place.querySelector('span'), state);
-  say(place.querySelector('pre'), entry.error ?? 'The error is not known here; the output of the instance has it.');
+  say(place.querySelector('pre'), explained(entry.error));
   for (const button of place.querySelectorAll('button')) {
     button.hidden = !mayChange || entry.offset === undefined;
     button.setAttribute('aria-label', button.textContent.replace('…', `entry ${entry.offset}`));
@@ -283,6 +291,12 @@ function point(link, { offset, stream, record }, word) {
   say(link, offset === undefined ? `Record ${record} names no entry` : `${word} ${offset}${stream ? ` of ${stream}` : ''}`);
   if (stream) link.href = address('entries', { stream, offset });
   else link.removeAttribute('href');
+}
+
+/** @param {string | undefined} error */
+function explained(error) {
+  if (error === undefined) return 'The error is not known here; the output of the instance has it.';
+  return error.startsWith('the program ') ? `${error}. What it has printed is in the output of "replicated-log consume".` : error;
 }
 
 /** @param {Entry} entry */

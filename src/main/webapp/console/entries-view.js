@@ -26,9 +26,8 @@ export class EntriesView {
   /** @type {Set<string>} the paths in the messages that were loaded last */
   #paths = new Set();
 
-  /** The addresses of the last download, and of the last step to older entries. */
-  #downloaded = '';
-  #paged = '';
+  /** The address of the last download or copy. Its result stays while the view loads that address. */
+  #exported = '';
 
   constructor() {
     history.scrollRestoration = 'manual';
@@ -38,21 +37,26 @@ export class EntriesView {
     $('pause').addEventListener('click', () => this.#pause(!this.#feed?.isPaused));
     // An open row must not move away under the reader.
     $('entries').addEventListener('click', ({ target }) => /** @type {Element} */ (target).closest('button') && this.#pause(true));
-    $('older').addEventListener('click', () => {
-      if (this.#feed.isFull) location.hash = this.#paged = address('entries', { ...this.#selection, offset: this.#feed.older });
-      else this.#feed.loadOlder();
+    $('older').addEventListener('click', () => this.#feed.loadOlder());
+    $('newest').addEventListener('click', () => {
+      this.#load();
+      $('entries-state').focus();
     });
     $('download').addEventListener('click', () => this.#submit() && this.#download(null));
     $('download-csv').addEventListener('click', () => {
       const before = location.hash;
       if (!this.#submit()) return;
       this.#spreadsheet.open();
-      if (location.hash === before) this.#spreadsheet.offer(this.#paths);
+      if (location.hash === before) this.#spreadsheet.offer(this.#paths, this.#feed?.lacksPaths);
     });
     $('copy-link').addEventListener('click', async () => {
+      if (!this.#submit()) return;
+      this.#exported = location.hash;
       say($('downloaded'), await copyText(field('entries-command'), location.href) ? 'The link is copied.' : 'Copy the selected link.');
     });
     $('entries-curl').addEventListener('click', () => {
+      if (!this.#submit()) return;
+      this.#exported = location.hash;
       copy(field('entries-command'), this.#selection.path(this.#selection.whole), "-H 'Accept: application/x-ndjson'");
     });
   }
@@ -62,7 +66,7 @@ export class EntriesView {
     const typed = this.#form.typed(this.#paths);
     if (typed === null) return false;
     rememberPlace($('filter'));
-    this.#selection = typed;
+    this.#selection = new Selection({ ...typed, stream: typed.stream || this.#defaultStream() });
     this.#form.show(typed);
     location.hash = address('entries', { ...typed });
     return !typed.fault;
@@ -72,9 +76,8 @@ export class EntriesView {
   #download(csv) {
     this.#downloading.abort();
     this.#downloading = new AbortController();
-    this.#downloaded = location.hash;
-    const stream = this.#selection.stream || this.#defaultStream();
-    download(new Selection({ ...this.#selection, stream }), csv, this.#downloading.signal, (text) => say($('downloaded'), text));
+    this.#exported = location.hash;
+    download(this.#selection, csv, this.#downloading.signal, (text) => say($('downloaded'), text));
   }
 
   /** The whole log, or else the first streams that the token may read. */
@@ -92,8 +95,10 @@ export class EntriesView {
     const selection = new Selection({ ...parameters, stream: parameters.stream || this.#defaultStream() });
     this.#form.show(selection);
     if (selection.title) entitle('subject', selection.title);
-    $('entries-command').hidden = true;
-    if (location.hash !== this.#downloaded) say($('downloaded'), '');
+    if (location.hash !== this.#exported) {
+      $('entries-command').hidden = true;
+      say($('downloaded'), '');
+    }
     this.#selection = selection;
     this.#listStreams(selection.stream.replace('*', ''));
     if (!rememberedPlace()) scrollTo(0, 0);
@@ -109,15 +114,20 @@ export class EntriesView {
     $('entry-tools').hidden = refusal !== '';
     if (refusal) {
       $('older').hidden = true;
+      $('newest').hidden = true;
       return say($('entries-state'), refusal);
     }
     const feed = new Feed(this.#selection, $('entries'), () => feed === this.#feed && this.#draw(), () => feed === this.#feed && this.#load());
     this.#feed = feed;
-    const opensFirst = this.#selection.offset !== '' && location.hash !== this.#paged;
-    feed.start(this.#rights.may('reader', 'log:erasures'), place?.oldest, () => {
+    feed.start(this.#rights.may('reader', 'log:erasures'), place ?? {}, () => {
       if (place) returnTo(place);
-      else if (opensFirst) $('entries').querySelector(`[data-offset="${this.#selection.offset}"]`)?.querySelector('button')?.click();
+      else if (this.#selection.offset !== '') $('entries').querySelector(`[data-offset="${this.#selection.offset}"]`)?.querySelector('button')?.click();
     });
+  }
+
+  /** @param {{ start: number }} cluster */
+  draw({ start }) {
+    this.#feed?.trim(start);
   }
 
   hide() {
@@ -133,13 +143,14 @@ export class EntriesView {
   }
 
   #draw() {
-    const { state, hasOlder, isPaused, selection, paths } = this.#feed;
+    const { state, hasOlder, hasNewer, isPaused, selection, paths, lacksPaths } = this.#feed;
     if (paths.size > 0) this.#paths = paths;
-    this.#spreadsheet.offer(paths);
+    this.#spreadsheet.offer(paths, lacksPaths);
     keepReachable();
     say($('entries-state'), state);
     $('older').hidden = !hasOlder;
-    $('pause').hidden = !selection.isOpenEnded;
+    $('newest').hidden = !hasNewer;
+    $('pause').hidden = !selection.isOpenEnded || hasNewer;
     say($('pause'), isPaused ? 'Resume' : 'Pause');
   }
 

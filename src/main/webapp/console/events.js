@@ -4,16 +4,39 @@ import { element, host, list, say, time } from './page.js';
 
 const BECAME = { learner: 'was added as a learner', member: 'became a member', removed: 'was removed' };
 
+/** A transfer of leadership has a shorter gap, which is no outage. */
+const OUTAGE_MS = 1000;
+
+/** The outages that this page has seen, by node and time. The primary reports only the present ones. */
+const outages = new Map();
+const MAX_OUTAGES = 20;
+
+/**
+ * A node knows when it became the primary itself. Of another primary, it knows only when it heard of that one.
+ * @param {string} self
+ * @param {{ at: string, epoch: number, primary?: string }[]} leadership the newest first
+ */
+function primaries(self, leadership) {
+  const changes = leadership.filter(({ at, primary }, i) => primary || i === 0 || Date.parse(leadership[i - 1].at) - Date.parse(at) >= OUTAGE_MS)
+    .filter(({ primary }, i, all) => primary === self || primary !== all[i + 1]?.primary);
+  return changes.map(({ at, epoch, primary }, i) => {
+    const before = changes.slice(i + 1).find((change) => change.primary)?.primary;
+    if (!primary) return { at, text: `No primary known${before ? ` after ${host(before)}` : ''}` };
+    const instead = before && before !== primary ? ` instead of ${host(before)}` : '';
+    return { at, epoch, text: `${primary === self ? `${host(primary)} became the primary` : `This node began to follow ${host(primary)}`}${instead}` };
+  });
+}
+
 /** The newest change comes first. A primary has the shade of its epoch in the picture. */
-export function drawEvents(place, { leadership, membership }, { secondaries = [] }, runs) {
+export function drawEvents(place, { url: self, leadership, membership }, { secondaries = [] }, runs) {
+  for (const { url, unhealthySince: at } of secondaries.filter(({ unhealthySince }) => unhealthySince)) outages.set(`${url} ${at}`, { url, at });
+  for (const old of [...outages.keys()].slice(0, -MAX_OUTAGES)) outages.delete(old);
   const events = [
-    ...leadership.map(({ at, epoch, primary }) => ({
-      at, text: primary ? `${host(primary)} became the primary` : 'No primary', title: primary ? `epoch ${epoch}` : '',
-      className: primary ? runs.find((run) => run.epoch === epoch)?.shade ?? '' : 'bad',
+    ...primaries(self, leadership).map(({ at, epoch, text }) => ({
+      at, text, title: epoch ? `epoch ${epoch}` : '', className: epoch ? runs.find((run) => run.epoch === epoch)?.shade ?? '' : 'bad',
     })),
     ...membership.map(({ at, url, state }) => ({ at, text: `${host(url)} ${BECAME[state]}`, title: '', className: '' })),
-    ...secondaries.filter(({ unhealthySince }) => unhealthySince)
-      .map(({ url, unhealthySince: at }) => ({ at, text: `${host(url)} stopped answering`, title: '', className: 'bad' })),
+    ...[...outages.values()].map(({ url, at }) => ({ at, text: `${host(url)} stopped answering`, title: '', className: 'bad' })),
   ].sort((one, other) => new Date(other.at) - new Date(one.at));
   list(place, events, emptyEvent, (item, { at, text, title, className }) => {
     const [shade, when, what] = item.children;

@@ -11,8 +11,8 @@ const STEP = 100;
 const MAX_ROWS = 1000;
 
 /** The paths that are offered as columns, and the length of one. */
-const MAX_PATHS = 50;
-const MAX_PATH_CHARS = 100;
+const MAX_PATHS = 1000;
+const MAX_PATH_CHARS = 300;
 
 /** A search pauses after this time, until the reader asks for more. */
 const SEARCH_MS = 10_000;
@@ -38,6 +38,9 @@ export class Feed {
   /** @type {number | null} the offset at which older entries continue; null before the first page */
   older = null;
   hasOlder = false;
+
+  /** Whether the newest rows have made room for older ones. New entries are then not loaded. */
+  hasNewer = false;
   isLoading = false;
   isTrimmed = false;
   isPaused = false;
@@ -46,6 +49,7 @@ export class Feed {
 
   /** @type {Set<string>} of the values in the loaded messages */
   paths = new Set();
+  lacksPaths = false;
 
   /**
    * @param {import('./selection.js').Selection} selection
@@ -62,18 +66,19 @@ export class Feed {
 
   /**
    * @param {boolean} mayReadErasures
-   * @param {number | undefined} oldest the offset down to which rows are loaded at once
+   * @param {{ oldest?: number, newest?: number }} range the offsets of the rows that are loaded at once
    * @param {() => void} loaded is called when those rows are there
    */
-  async start(mayReadErasures, oldest, loaded) {
+  async start(mayReadErasures, { oldest, newest }, loaded) {
+    if (newest !== undefined) [this.older, this.hasOlder, this.hasNewer] = [newest, true, true];
     await this.loadOlder();
-    while (this.older === null && await this.#rests(AGAIN_MS)) await this.loadOlder();
-    while (this.hasOlder && this.older >= oldest && !this.isFull && !this.problem && !this.#end.signal.aborted) await this.loadOlder();
+    while ((this.#head === null || this.older === null) && await this.#rests(AGAIN_MS)) await this.loadOlder();
+    while (this.hasOlder && this.older >= oldest && this.#rows.children.length < MAX_ROWS && !this.problem && !this.#end.signal.aborted) await this.loadOlder();
     if (this.#end.signal.aborted) return;
     loaded();
     if (mayReadErasures) this.#followErasures(this.#head);
     while (this.selection.isOpenEnded && await this.#rests(this.problem ? AGAIN_MS : BETWEEN_POLLS_MS)) {
-      if (!this.isPaused && !document.hidden) await this.#attempt(() => this.#loadNewer());
+      if (!this.isPaused && !this.hasNewer && !document.hidden) await this.#attempt(() => this.#loadNewer());
     }
   }
 
@@ -81,8 +86,13 @@ export class Feed {
     this.#end.abort();
   }
 
-  get isFull() {
-    return this.#rows.children.length > MAX_ROWS - STEP;
+  /** Removes the rows that a trim has deleted. @param {number} start of the log */
+  trim(start) {
+    const gone = [...this.#rows.children].filter((one) => Number(/** @type {HTMLElement} */ (one).dataset.offset) < start);
+    if (gone.length === 0) return;
+    for (const one of gone) one.remove();
+    [this.hasOlder, this.isTrimmed] = [false, true];
+    this.#changed();
   }
 
   /** @param {number} ms @returns {Promise<boolean>} false once the feed has stopped */
@@ -126,7 +136,10 @@ export class Feed {
 
   /** @param {Entry[]} entries */
   #rowsOf(entries) {
-    const notePath = (/** @type {string} */ path) => this.paths.size < MAX_PATHS && path.length <= MAX_PATH_CHARS && this.paths.add(path);
+    const notePath = (/** @type {string} */ path) => {
+      if (this.paths.size < MAX_PATHS && path.length <= MAX_PATH_CHARS) this.paths.add(path);
+      this.lacksPaths ||= !this.paths.has(path);
+    };
     return entries.map((entry) => row(entry, this.selection, notePath));
   }
 
@@ -142,6 +155,10 @@ export class Feed {
         const from = this.older ?? Math.min(this.#head - 1, this.selection.offset === '' ? Infinity : Number(this.selection.offset));
         const page = await this.#read({ order: 'newest', limit: wanted, from, ...this.selection.range });
         this.#rows.append(...this.#rowsOf(page.entries));
+        while (this.#rows.children.length > MAX_ROWS) {
+          this.#rows.firstElementChild.remove();
+          this.hasNewer = true;
+        }
         this.older = page.next;
         this.hasOlder = page.more;
         this.isTrimmed = page.trimmed === true;
@@ -156,7 +173,7 @@ export class Feed {
 
   async #loadNewer() {
     const page = await this.#read({ from: this.#head, limit: MAX_ROWS, waitMs: this.problem ? 0 : WAIT_MS });
-    if (this.isPaused) return;
+    if (this.isPaused || this.hasNewer) return;
     if (page.entries.length === MAX_ROWS) return this.#reload(); // the newest entries matter more than all of them
     this.#head = page.next;
     const [since, until] = [this.selection.since, this.selection.until].map((at) => Date.parse(at));
@@ -189,7 +206,8 @@ export class Feed {
     if (this.isLoading || this.older === null) return `Loading …${searched}`;
     const none = isSearch || since || until || offset || this.hasOlder ? 'No entry matches'
       : stream ? `${stream} has no entries${stream.endsWith('*') ? '' : `; ${stream}* shows all streams that start like this`}` : 'The log has no entries yet';
-    const shown = count === 0 ? none : `${this.hasOlder ? 'The newest' : count > 1 ? 'All' : ''} ${number.format(count)} ${count === 1 ? 'entry' : 'entries'}`.trim();
+    const shown = count === 0 ? none : `${this.hasNewer ? '' : this.hasOlder ? 'The newest' : count > 1 ? 'All' : ''} ${number.format(count)} ${count === 1 ? 'entry' : 'entries'}`.trim();
+    if (this.hasNewer) return `${count === 0 ? 'No entry' : shown}; newer ones are not on this page${searched}${this.isTrimmed ? '. Older entries were trimmed' : ''}`;
     const missing = offset && count > 0 && !this.#rows.querySelector(`[data-offset="${offset}"]`) ? `. Entry ${offset} is not among them` : '';
     const following = !this.selection.isOpenEnded ? '' : this.isPaused ? ' · paused' : ' · following';
     return `${shown}${offset && count > 0 ? ` up to offset ${offset}` : ''}${searched}${missing}${this.isTrimmed ? '. Older entries were trimmed' : ''}${this.#lacksErased ? '. Erased entries cannot be searched' : ''}${following}`;

@@ -1,7 +1,7 @@
 // The form of the view "Entries": shows a selection, and reads the one that is typed.
 
 import { link } from './address.js';
-import { $, element, field, say } from './page.js';
+import { $, digits, element, field, say } from './page.js';
 import { Selection } from './selection.js';
 
 const TIMES = ['since', 'until'];
@@ -46,12 +46,16 @@ function unquoted(text) {
 export class FilterForm {
   #shown = new Selection({});
 
-  /** @param {() => void} submit */
+  /** @param {() => boolean} submit returns whether the selection is valid */
   constructor(submit) {
+    // On a phone, the entries come first.
+    const narrow = matchMedia('(max-width: 45rem)');
     for (const zone of document.querySelectorAll('.zone')) say(zone, `(${Intl.DateTimeFormat().resolvedOptions().timeZone})`);
     $('filter').addEventListener('submit', (event) => {
       event.preventDefault();
-      submit();
+      if (!submit() || !narrow.matches) return;
+      $('search').removeAttribute('open');
+      $('entries-state').focus();
     });
     $('positions').addEventListener('change', submit);
     $('period').addEventListener('change', () => {
@@ -59,8 +63,6 @@ export class FilterForm {
       endsOf(field('period').value).forEach((at, i) => this.#showTime(TIMES[i], at));
       submit();
     });
-    // On a phone, the entries come first.
-    const narrow = matchMedia('(max-width: 45rem)');
     const fold = () => $('search').toggleAttribute('open', !narrow.matches);
     narrow.addEventListener('change', fold);
     fold();
@@ -107,6 +109,7 @@ export class FilterForm {
     let selection = new Selection({
       ...Object.fromEntries(TEXTS.map((name) => [name, field(name).value.trim()])),
       ...Object.fromEntries(TIMES.map((name) => [name, this.#time(name)])),
+      offset: digits(field('offset').value),
       where: this.#shown.where,
       positions: field('positions').checked ? 'show' : '',
     });

@@ -52,9 +52,9 @@ function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends
   };
 }
 
-function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, otherRules, unhealthySince, diverged }) {
+function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, lag, otherRules, unhealthySince, diverged }) {
   // The primary counts from 0 for a node that has not answered it yet.
-  const node = { url, otherRules, holds: acknowledged === 0 && health !== 'HEALTHY' ? undefined : acknowledged };
+  const node = { url, otherRules, holds: acknowledged === 0 && lag > 0 ? undefined : acknowledged };
   const why = (unhealthySince ? ` since ${time(unhealthySince)}` : '') + (lastError ? `: ${lastError}` : '');
   if (diverged) return { ...node, state: 'bad', says: 'has diverged: it keeps committed entries that the primary lacks' };
   if (health === 'UNHEALTHY') return { ...node, state: 'bad', says: `unreachable${why}` };

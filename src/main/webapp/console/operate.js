@@ -1,7 +1,7 @@
 // Commands for operators: change the primary or the members, and trim the log. Each needs a confirmation.
 
 import { json } from './api.js';
-import { host, number } from './page.js';
+import { digits, host, number, say } from './page.js';
 import { ask } from './question.js';
 
 /** For a transfer of leadership: the other node catches up, and wins an election. */
@@ -25,12 +25,13 @@ const ACTIONS = {
     effect: 'The node no longer counts for quorums and write concerns, and receives no more entries. It keeps its files.',
     call: [`api/v1/cluster/nodes?url=${encodeURIComponent(url)}`, 'DELETE'],
   }),
-  trim: async (before) => {
-    const { text, force } = await losses(Number(before));
+  trim: async (typed) => {
+    const before = Number(digits(typed));
+    const { text, force } = await losses(before);
     return {
       what: `${force ? 'Force a trim' : 'Trim'} before ${number.format(before)}`,
       effect: `Every node deletes the entries below that offset. Only a backup can restore them.${text}`,
-      call: ['api/v1/trim', 'POST', { before: Number(before), ...(force && { force }) }],
+      call: ['api/v1/trim', 'POST', { before, ...(force && { force }) }],
     };
   },
 };
@@ -45,15 +46,11 @@ function send(path, method, body) {
  * @param {number} before
  */
 async function losses(before) {
-  try {
-    const { entries, protect, consumers, complete } = await send('api/v1/trim', 'POST', { before, dryRun: true });
-    const lost = (protect.length > 0 ? ` Some are of protected streams: ${protect.join(', ')}.` : '')
-      + (consumers.length > 0 ? ` These consumers lose unread or failed entries: ${consumers.join(', ')}.` : '')
-      + (complete ? '' : ' The primary could not check all protected streams and consumers.');
-    return { text: ` Entries: ${number.format(entries)}.${lost}`, force: lost !== '' };
-  } catch (failure) {
-    return { text: ` A dry run has failed: ${failure instanceof Error ? failure.message : failure}`, force: false };
-  }
+  const { entries, protect, consumers, complete } = await send('api/v1/trim', 'POST', { before, dryRun: true });
+  const lost = (protect.length > 0 ? ` Some are of protected streams: ${protect.join(', ')}.` : '')
+    + (consumers.length > 0 ? ` These consumers lose unread or failed entries: ${consumers.join(', ')}.` : '')
+    + (complete ? '' : ' The primary could not check all protected streams and consumers.');
+  return { text: ` Entries: ${number.format(entries)}.${lost}`, force: lost !== '' };
 }
 
 /** @param {string[] | undefined} otherRules */
@@ -69,8 +66,13 @@ export function listenToOperator(forms, outcome, nodes) {
   for (const form of forms) {
     form.addEventListener('submit', async (event) => {
       event.preventDefault();
-      const { what, effect, call: [path, method, body] } = await ACTIONS[form.name](form.elements[0].value.trim(), nodes());
-      ask({ what, effect, run: () => send(path, method, body) }, outcome);
+      try {
+        const { what, effect, call: [path, method, body] } = await ACTIONS[form.name](form.elements[0].value.trim(), nodes());
+        ask({ what, effect, run: () => send(path, method, body) }, outcome);
+      } catch (failure) {
+        outcome.className = 'state bad';
+        say(outcome, `Nothing was changed, because the preview has failed: ${failure.message}`);
+      }
     });
   }
 }

@@ -41,7 +41,7 @@ export class OverviewView {
       ]);
       if (visit !== this.#visits) return;
       say($('size'), size);
-      drawTraffic(recent);
+      drawTraffic(recent, rights.has('log-reader'));
       $('kinds').replaceChildren(...kinds.map((kind) => kindRow(kind, recent, this.#cluster)));
     } catch (error) {
       if (visit === this.#visits) say($('traffic-state'), `Cannot load the overview: ${error.message}`);
@@ -98,8 +98,11 @@ function bytes(count) {
   return `${(count / 1024 ** power).toLocaleString(undefined, { maximumSignificantDigits: 3 })} ${['bytes', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
 
-/** @param {Recent[]} recent */
-function drawTraffic(recent) {
+/**
+ * @param {Recent[]} recent
+ * @param {boolean} mayReadAll
+ */
+function drawTraffic(recent, mayReadAll) {
   const end = Math.max(Date.now(), ...recent.map(({ timestamp }) => timestamp + 1));
   const oldest = Math.min(end - 1, ...recent.map(({ timestamp }) => timestamp));
   const start = recent.length < SAMPLE ? Math.min(oldest, end - SHORTEST_SPAN_MS) : oldest;
@@ -113,7 +116,7 @@ function drawTraffic(recent) {
   }));
   say($('traffic-start'), time(start));
   say($('traffic-end'), time(end));
-  say($('traffic-state'), recent.length === 0 ? 'No entries that this token may read.'
+  say($('traffic-state'), recent.length === 0 ? `No entries${mayReadAll ? ' yet' : ' that this token may read'}.`
     : `The newest ${number.format(recent.length)} entries, without the positions of consumers. The highest bar has ${number.format(most)}.`);
 }
 

@@ -1,6 +1,14 @@
 // Functions that draw the page.
 
-export const number = new Intl.NumberFormat();
+export const number = new Intl.NumberFormat(undefined, { numberingSystem: 'latn' });
+
+/** A field for an offset accepts it as the page prints it, with the separators of any language. */
+for (const offset of document.querySelectorAll('[inputmode=numeric]')) {
+  offset.setAttribute('pattern', String.raw`\s*(\d{1,15}|\d{1,3}([,.'’\s]\d{2,3}){0,3}[,.'’\s]\d{3})\s*`);
+}
+
+/** The value of such a field without its separators. */
+export const digits = (text) => text.replace(/\D/g, '');
 
 export const $ = (id) => document.getElementById(id);
 

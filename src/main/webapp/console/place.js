@@ -6,6 +6,7 @@ import { focusRow } from './row-keys.js';
 /**
  * @typedef {object} Place
  * @property {number} oldest the offset of the last loaded row
+ * @property {number} [newest] the offset of the first row, if newer ones have made room
  * @property {string} offset of the row that the reader has used, or else of the first visible one
  * @property {number} top the distance of that row from the top of the window
  * @property {string[]} opened
@@ -17,7 +18,8 @@ export function rememberPlace(used) {
   const row = rows.find((one) => one.contains(used)) ?? rows.find((one) => one.getBoundingClientRect().bottom > 0);
   if (!row) return;
   const opened = rows.filter((one) => one.querySelector('.opened')).map((one) => one.dataset.offset);
-  history.replaceState({ oldest: Number(rows.at(-1).dataset.offset), offset: row.dataset.offset, top: row.getBoundingClientRect().top, opened }, '');
+  const newest = $('newest').hidden ? undefined : Number(rows[0].dataset.offset);
+  history.replaceState({ oldest: Number(rows.at(-1).dataset.offset), newest, offset: row.dataset.offset, top: row.getBoundingClientRect().top, opened }, '');
 }
 
 /** @returns {Place | null} null for an address that the reader has not left before */

@@ -4,10 +4,11 @@ import { Refused } from './api.js';
 import { $, say } from './page.js';
 
 /**
- * @param {{ what: string, effect: string, run: () => Promise<unknown> }} action
+ * @param {{ what: string, effect: string, run: () => Promise<unknown>, follow?: (tell: (state: string, text: string) => boolean) => void }} action
+ *   `follow` reports a change that `run` only requests
  * @param {HTMLElement} outcome gets the focus, because the pressed button may be gone
  */
-export function ask({ what, effect, run }, outcome) {
+export function ask({ what, effect, run, follow }, outcome) {
   const dialog = /** @type {HTMLDialogElement} */ ($('confirm'));
   const tell = (/** @type {string} */ state, /** @type {string} */ text) => {
     outcome.className = `state ${state}`;
@@ -23,7 +24,14 @@ export function ask({ what, effect, run }, outcome) {
     outcome.focus();
     try {
       await run();
-      tell('good', `: done at ${new Date().toLocaleTimeString()}`);
+      if (!follow) return tell('good', `: done at ${new Date().toLocaleTimeString()}`);
+      let shown = outcome.textContent;
+      follow((state, text) => {
+        if (outcome.textContent !== shown) return false;
+        tell(state, text);
+        shown = outcome.textContent;
+        return true;
+      });
     } catch (error) {
       const isUnknown = error instanceof Refused ? error.status >= 500 && error.appended !== 'no' : error.name !== 'Error';
       tell('bad', isUnknown ? `: no clear answer (${error.message}). Check whether the change was made` : `: refused. ${error.message}`);

@@ -30,6 +30,13 @@ export function focusRow(row) {
   /** @type {HTMLElement} */ (row.querySelector('button.message') ?? row.querySelector('a')).focus();
 }
 
+/** @returns {boolean} false if there is none */
+export function focusFirstRow() {
+  const first = $('entries').firstElementChild;
+  if (first) focusRow(first);
+  return first !== null;
+}
+
 export function listenToKeys() {
   $('entries').addEventListener('focusin', ({ target }) => makeCurrent(/** @type {Element} */ (target).closest('li')));
   addEventListener('keydown', (event) => {

@@ -18,7 +18,10 @@ const BEFORE_HIT = 40;
 /** The limits of links and of highlights in one message, of the value in a link, and of the pieces that a row looks at. */
 const MAX_MARKS = 500;
 const MAX_VALUE = 500;
-const MAX_PIECES = 2000;
+const MAX_PIECES = 5000;
+
+/** The node's filter would take such a path for another syntax, and reject it. */
+const NO_FILTER = /=|\[[\d*]*]|^[\s."]|^\$\.|[\s.<>!~]$/;
 
 /** The members of the envelope that name an event, or what several events have in common. */
 const IDS = ['id', 'correlationId', 'causationId', 'traceparent'];
@@ -145,7 +148,7 @@ function readable(message, selection) {
   const nodes = document.createDocumentFragment();
   let [plain, links] = ['', 0];
   for (const { text, path, value } of pieces(message)) {
-    if (path && !path.includes('=') && value.length <= MAX_VALUE && links++ < MAX_MARKS) {
+    if (path && !NO_FILTER.test(path) && value.length <= MAX_VALUE && links++ < MAX_MARKS) {
       const search = valueLink(path, value, text, selection);
       search.append(...marked(text, selection));
       nodes.append(...marked(plain, selection), search);

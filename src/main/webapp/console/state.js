@@ -4,10 +4,10 @@ import { Refused } from './api.js';
 import { $, element, entitle, host, list, number, say, span } from './page.js';
 
 /** Shows the primary, and whether every entry is stored on a majority. */
-export function drawPrimary({ primary, leadership: [last], epoch, quorum, nodes, end, committed }) {
+export function drawPrimary({ role, primary, leadership: [last], epoch, quorum, nodes, end, committed }) {
   say($('lead'), primary ? `${host(primary)} is the primary` : 'No primary');
   say($('epoch'), [
-    last && `for ${span(Date.now() - new Date(last.at))}`,
+    last && (role === 'PRIMARY' || !primary) && `for ${span(Date.now() - new Date(last.at))}`,
     primary && `epoch ${epoch}`,
     quorum && `${quorum.healthy} of ${nodes} nodes are healthy, ${quorum.required} needed`,
     end > 0 && (committed >= end ? 'every entry is stored on a majority' : `${number.format(end - committed)} entries are not on a majority yet`),

@@ -26,12 +26,11 @@ public record EntryColumns(List<String> fields, ZoneId zone) {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
-    /** @throws IllegalArgumentException for too many fields, or for one that is no path */
+    /** @throws IllegalArgumentException for too many fields, or for an empty one */
     public EntryColumns {
-        if (fields.size() > MAX_FIELDS || !fields.stream().allMatch(JsonValues::isPath)) {
-            throw new IllegalArgumentException(
-                    "A field must be a path such as amount or customer.id, without brackets, and there can be "
-                            + MAX_FIELDS + " of them");
+        if (fields.size() > MAX_FIELDS || fields.contains("")) {
+            throw new IllegalArgumentException("A field must be a path such as amount or customer.id, and there can be "
+                    + MAX_FIELDS + " of them");
         }
         fields = fields.isEmpty()
                 ? List.of(WHOLE)

@@ -149,7 +149,7 @@ final class ShowStatus implements Callable<Integer> {
             for (JsonObject node : state.getJsonArray("secondaries").getValuesAs(JsonObject.class)) {
                 // The primary counts from 0 for a node that has not answered it yet.
                 boolean isUnknown = text(node, "acknowledged").equals("0")
-                                && !word(node, "health").equals("healthy")
+                                && !text(node, "lag").equals("0")
                         || states.diverged().contains(text(node, "url"));
                 table.add(
                         text(node, "url"),

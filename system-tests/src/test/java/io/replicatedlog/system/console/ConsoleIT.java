@@ -33,6 +33,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.support.ui.Select;
@@ -169,14 +170,17 @@ class ConsoleIT {
         assertThat(browser.getTitle()).startsWith("NO PRIMARY");
         assertThat(page.find("#trouble a").getDomProperty("href")).isEqualTo(dies.url() + "/");
         page.picture("no-primary");
+        assertThat(page.find("#next").getDomProperty("value"))
+                .as("no node is preselected")
+                .isEmpty();
         append("refused", "1");
         page.awaitText("#appended", "Refused: No primary is known");
+        page.awaitText("#events", "No primary known after " + host(dies));
 
         operate("lead", next);
         page.awaitText("#operated", "Make " + host(next) + " the primary: done");
         page.awaitText("#lead", host(next) + " is the primary");
-        page.awaitText("#events", host(next) + " became the primary");
-        page.awaitText("#events", "No primary");
+        page.awaitText("#events", host(next) + " became the primary instead of " + host(dies));
         append("after", "2");
         page.awaitText("#appended", "stored on 2 of 2 requested nodes");
         page.awaitText("#nodes li:nth-child(1)", "primary, accepts appends");
@@ -250,9 +254,10 @@ class ConsoleIT {
         ask("trim", Long.toString(end));
         page.confirm("?");
         page.awaitText("#operated", ": done at ");
-        ask("trim", Long.toString(end + 1));
-        page.confirm("?");
-        page.awaitText("#operated", ": refused. ");
+        page.fill("#before", "1,000,000,000");
+        page.click("#operate form[name=trim] button");
+        page.awaitText("#operated", "Nothing was changed, because the preview has failed: ");
+        assertThat(page.find("#confirm").isDisplayed()).isFalse();
         page.awaitText("#log .start", String.format("start %,d", end));
     }
 
@@ -522,6 +527,85 @@ class ConsoleIT {
                             .satisfies(widths -> assertThat(widths.get(0)).isGreaterThan(widths.get(2)))
                             .satisfies(widths -> assertThat(widths.get(2)).isGreaterThan(widths.get(1)));
                 }));
+    }
+
+    /** The state of a node that was killed, restarted and promoted, before the former primary has answered it. */
+    @Test
+    void shouldSayOnlyWhatANodeKnowsAboutEarlierPrimaries() {
+        String document = """
+                {"role":"PRIMARY","url":"http://node1:8080","logId":"a","epoch":7,"primary":"http://node1:8080",
+                 "leadership":[{"at":"2026-01-01T00:01:00.040Z","epoch":7,"primary":"http://node1:8080"},
+                   {"at":"2026-01-01T00:01:00Z","epoch":6},
+                   {"at":"2026-01-01T00:00:01Z","epoch":6,"primary":"http://node2:8080"},
+                   {"at":"2026-01-01T00:00:00Z","epoch":5,"primary":"http://node2:8080"}],
+                 "start":0,"end":5032,"committed":5031,"nodes":2,"learners":[],"membership":[],
+                 "members":["http://node1:8080","http://node2:8080"],"quorum":{"required":2,"healthy":2},
+                 "storage":{"kind":"file","durable":5032},"secondaries":[%s]}
+                """.formatted(secondary(2, "member", "HEALTHY", "BACKING_OFF", 0, ",\"lag\":5032"));
+
+        pretending(document, () -> {
+            page.awaitText("#events", "node1:8080");
+            assertThat(browser.findElements(By.cssSelector("#events span")))
+                    .extracting(WebElement::getText)
+                    .containsExactly(
+                            "node1:8080 became the primary instead of node2:8080",
+                            "This node began to follow node2:8080");
+            assertThat(page.find("#nodes li:nth-child(2) .holds").getText()).isEmpty();
+        });
+    }
+
+    @Test
+    void shouldAppendOnceToTheOpenStreamDespiteADoubleClickAndALostResponse() {
+        String losesFirstResponse = """
+                const real = fetch;
+                let sent = 0;
+                window.fetch = async (path, options) => {
+                  const response = await real(path, options);
+                  if (path === 'api/v1/append' && sent++ === 0) throw new TypeError('lost');
+                  return response;
+                };
+                """;
+        withScript(losesFirstResponse, () -> {
+            page.click("#open-append");
+            browser.get(cluster.primary().url() + "/#entries?stream=clicked");
+            page.awaitText("#entries-state", "clicked has no entries");
+            page.find("#message").sendKeys("once");
+            page.click("#append-form button");
+            page.awaitText("#appended", "Unknown outcome");
+
+            new Actions(browser).doubleClick(page.find("#append-form button")).perform();
+            page.awaitText("#appended", "stored on 3 nodes, 2 requested");
+        });
+
+        assertThat(cluster.primary().client().messages("clicked")).containsExactly("once");
+    }
+
+    @Test
+    void shouldCopyTheFilterAsItIsTyped() {
+        page.click("#to-entries");
+        page.find("#text").sendKeys("typed");
+        page.click("#copy-link");
+        page.awaitText("#entries-state", "No entry matches");
+
+        assertThat(page.find("#entries-command").isDisplayed()).isTrue();
+        assertThat(page.find("#entries-command").getDomProperty("value")).endsWith("#entries?text=typed");
+
+        page.find("#by").sendKeys("nobody");
+        page.click("#entries-curl");
+        assertThat(page.find("#entries-command").getDomProperty("value")).contains("contains=typed&by=nobody");
+    }
+
+    @Test
+    void shouldTakeTrimmedEntriesOffThePage() {
+        long trimmed = appendTo("console-trimmed", "old");
+        long kept = appendTo("console-trimmed", "new");
+        page.open(cluster.secondary(1).url() + "/#entries?stream=console-trimmed");
+        page.awaitOffsets(kept, trimmed);
+
+        cluster.primary().client().post("/api/v1/trim", "{\"before\":" + kept + ",\"force\":true}");
+
+        page.awaitOffsets(kept);
+        page.awaitText("#entries-state", "Older entries were trimmed");
     }
 
     @Test

@@ -27,12 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WindowType;
@@ -145,8 +148,7 @@ class ConsoleTasksIT {
         long last = append("orders", "order-1", "Zoë\non two lines");
         LocalDateTime until = nextSecond();
         append("orders", "audit-orders", "too late");
-        browser.executeCdpCommand(
-                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+        saveIn(downloads);
         enterAsAdministrator("");
         page.awaitText("#entries", "too late");
 
@@ -159,8 +161,7 @@ class ConsoleTasksIT {
 
         page.awaitOffsets(last, first);
         page.awaitText("#downloaded", "Saved 2 entries as log_orders_");
-        Path file = downloads.resolve(page.find("#downloaded").getText().replaceAll(".* as |\\.$", ""));
-        await().until(() -> Files.exists(file));
+        Path file = saved(downloads);
         assertThat(Files.readAllLines(file))
                 .satisfiesExactly(
                         line -> assertThat(line)
@@ -223,8 +224,7 @@ class ConsoleTasksIT {
         append("payments", "order-1", "{\"type\":\"paid\",\"name\":\"=Zoë\\n\",\"amount\":12.50}");
         append("payments", "consumer:c", "{\"deleted\":true}");
         append("orders", "order-1", "{\"type\":\"placed\"}");
-        browser.executeCdpCommand(
-                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+        saveIn(downloads);
         enterAsAdministrator("#entries?by=payments");
         page.awaitText("#entries-state", "1 entry");
 
@@ -239,8 +239,7 @@ class ConsoleTasksIT {
         page.click("#spreadsheet [value=confirmed]");
 
         page.awaitText("#downloaded", "Saved 1 entry as log_payments_");
-        Path file = downloads.resolve(page.find("#downloaded").getText().replaceAll(".* as |\\.$", ""));
-        await().until(() -> Files.exists(file));
+        Path file = saved(downloads);
         assertThat(Files.readString(file))
                 .startsWith("\uFEFF\"offset\",")
                 .contains("\"writer\",\"name\",\"amount\"\r\n")
@@ -251,6 +250,88 @@ class ConsoleTasksIT {
         page.click("#decimal-comma");
         page.click("#spreadsheet [value=confirmed]");
         page.awaitText("#downloaded", "None of these entries has a value for amout, nmae;");
+    }
+
+    @Test
+    void shouldKeepTheSelectionWhilePaging(@TempDir Path downloads) {
+        primary.admin().post("/api/v1/append", io.replicatedlog.system.fixture.LogClient.bulk("match", 1_500, 3));
+        saveIn(downloads);
+        enterAsAdministrator("#entries?text=match");
+
+        for (long oldest = 1_400; oldest > 200; oldest -= 100) {
+            page.awaitText("#entries li:last-child .offset", Long.toString(oldest));
+            page.click("#older");
+        }
+        page.awaitText("#entries-state", "1,000 entries; newer ones are not on this page");
+        page.click("#download");
+
+        page.awaitText("#downloaded", "Saved 1,500 entries");
+        assertThat(browser.getCurrentUrl()).endsWith("#entries?text=match");
+        page.click("#newest");
+        page.awaitText("#entries li:first-child .offset", "1499");
+    }
+
+    @Test
+    void shouldOfferEveryFieldAndDownloadAnyKey(@TempDir Path downloads) throws IOException {
+        append(
+                "shop",
+                "wide",
+                IntStream.range(0, 120)
+                        .mapToObj("\"f%d\":1"::formatted)
+                        .collect(Collectors.joining(",", "{", ",\"q[0]\":\"a\",\" x<\":\"b\"}")));
+        saveIn(downloads);
+        enterAsAdministrator("");
+        page.awaitText("#entries-state", "1 entry");
+
+        page.click("#download-csv");
+        page.awaitText("#too-many-fields", "deselect 22");
+        page.click("#no-fields");
+        List.of("f119", "q[0]", " x<").forEach(field -> page.click("#fields [value='" + field + "']"));
+        page.click("#spreadsheet [value=confirmed]");
+
+        assertThat(saved(downloads))
+                .content()
+                .contains("\"f119\",\"q[0]\",\" x<\"\r\n")
+                .endsWith(",1,\"a\",\"b\"\r\n");
+    }
+
+    private void saveIn(Path downloads) {
+        browser.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+    }
+
+    private Path saved(Path downloads) {
+        page.awaitText("#downloaded", "Saved ");
+        Path file = downloads.resolve(page.find("#downloaded").getText().replaceAll(".* as |\\.$", ""));
+        await().until(() -> Files.exists(file));
+        return file;
+    }
+
+    @Test
+    void shouldKeepResultsAndActionsInReachOnAPhoneAndByKeyboard() {
+        order(1);
+        enterAsAdministrator("");
+        page.awaitText("#streams", "order-1");
+        browser.navigate().refresh();
+        page.awaitText("#entries-state", "All 3");
+        page.press(Keys.TAB, Keys.ENTER);
+        assertThat(page.focused()).isEqualTo(page.find("#entries .message"));
+
+        page.asPhone(() -> {
+            page.click("#search summary");
+            page.find("#text").sendKeys("paid", Keys.ENTER);
+            page.awaitText("#entries-state", "1 entry");
+            assertThat(page.top("#entries li")).isBetween(0, 500);
+            assertThat(browser.findElements(By.cssSelector("#entry-tools button")))
+                    .allMatch(
+                            button -> button.getRect().getX() + button.getRect().getWidth() <= 390);
+            page.picture("results-narrow");
+            page.click("#to-cluster");
+            page.click("#operate summary");
+            assertThat(page.find("#next").getRect().getWidth())
+                    .as("room for a whole name")
+                    .isGreaterThan(300);
+        });
     }
 
     @Test
@@ -334,9 +415,14 @@ class ConsoleTasksIT {
             page.awaitText("#entries pre", "\"type\": \"paid\"");
             browser.navigate().back();
 
+            page.click("#failed .retry");
+            page.confirm("Retry entry " + bad + "?");
+            page.awaitText("#changed.bad", "1 entry has failed again");
+
             isMended.set(true);
             page.click("#retry");
             page.confirm("Retry 1 failed entry?");
+            page.awaitText("#changed.good", "done, and no entry has failed again");
             page.awaitText("#failed-title", "No entry is set aside");
             assertThat(handled).containsExactly(bad - 2, bad);
 
@@ -359,6 +445,41 @@ class ConsoleTasksIT {
             await().atMost(Duration.ofSeconds(30)).until(() -> handled.size() == 4 + 5);
             assertThat(handled.get(4)).isEqualTo(bad);
         }
+    }
+
+    @Test
+    void shouldCallARetryRequestedWhileNoInstanceRunsAndSayWhereAProgramsOutputIs() {
+        long bad = order(1);
+        append(
+                "billing",
+                "failed:billing",
+                "{\"offset\":%d,\"stream\":\"order-1\",\"attempts\":1,\"error\":\"the program ended with status 3\"}"
+                        .formatted(bad));
+        append("billing", "consumer:billing", "{\"streams\":\"order-*\",\"next\":%d}".formatted(bad + 1));
+        enterAsAdministrator("#consumers?name=billing");
+        page.awaitText("#failed", "in the output of \"replicated-log consume\"");
+
+        page.click("#retry");
+        page.confirm("once an instance runs");
+
+        page.awaitText("#changed", "requested; waiting for an instance of the consumer to start");
+    }
+
+    @Test
+    void shouldFollowATenantAsTheManualShows() throws IOException {
+        String follow =
+                Files.readString(Path.of("docs/develop/tenants.md")).replaceAll("(?s).*```js\n(.*?)```.*", "$1");
+        append("shop", "acme:order-1", "first");
+        page.open(secondary.url());
+
+        browser.executeScript(
+                follow
+                        + "window.shown = []; follow(location.origin, () => arguments[0], 0, (entry) => shown.push(entry.message));",
+                cluster.tokens.named("acme", "log-reader:acme:*"));
+        append("shop", "acme2:order-1", "of another tenant");
+        append("shop", "acme:order-2", "second");
+
+        await().until(() -> browser.executeScript("return shown"), List.of("first", "second")::equals);
     }
 
     @Test

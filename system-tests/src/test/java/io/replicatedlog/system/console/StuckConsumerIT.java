@@ -386,7 +386,7 @@ class StuckConsumerIT {
         public void retry(long offset) {
             page.click("#failed .retry");
             page.confirm("Retry entry " + offset + "?");
-            page.awaitText("#changed", "Retry entry " + offset + ": done at");
+            page.awaitText("#changed", "Retry entry " + offset + ": done");
         }
     }
 }
