@@ -26,9 +26,13 @@ spec:
               app.kubernetes.io/name: replicated-log
       ports:
         - port: http
-    # To any address: a node-local DNS cache is not a pod.
+    # To any address: a node-local DNS cache is not a pod. The DNS pods of OpenShift listen on 5353.
     - ports:
         - protocol: UDP
           port: 53
         - protocol: TCP
           port: 53
+        - protocol: UDP
+          port: 5353
+        - protocol: TCP
+          port: 5353

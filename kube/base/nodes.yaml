@@ -26,6 +26,14 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      # A log survives the loss of a zone that has fewer than half of its nodes. A cluster without zones still runs the pods.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: replicated-log
       # Two nodes on one machine go down together.
       affinity:
         podAntiAffinity:

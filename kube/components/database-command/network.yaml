@@ -20,6 +20,10 @@ spec:
           port: 53
         - protocol: TCP
           port: 53
+        - protocol: UDP
+          port: 5353
+        - protocol: TCP
+          port: 5353
     # To any address: a policy cannot name a host. Add an ipBlock if the database's addresses are fixed.
     - ports:
         - protocol: TCP

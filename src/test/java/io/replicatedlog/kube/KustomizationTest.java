@@ -365,10 +365,7 @@ class KustomizationTest {
     @Test
     void shouldRunCommandsWithTheImageAndRestrictionsOfTheNodesButNotWithTheirLabel() throws Exception {
         List<HasMetadata> objects = render(RESTORING);
-        PodSpec pod = named(objects, StatefulSet.class, "replicated-log")
-                .getSpec()
-                .getTemplate()
-                .getSpec();
+        PodSpec pod = podOfNodes(objects).getSpec();
 
         List<PodTemplateSpec> commands =
                 List.of(backupJob(objects), restoreJob(objects), podOf(objects, OUTBOX), podOf(objects, MIRROR));
@@ -383,6 +380,47 @@ class KustomizationTest {
                         .isEqualTo(pod.getContainers().get(0).getSecurityContext());
             });
         });
+    }
+
+    @Test
+    void shouldLeaveTheUserAndTheGroupsOfEveryPodToOpenShift() throws Exception {
+        List<HasMetadata> objects = render(MONITORED.resolveSibling("openshift"));
+
+        assertThat(List.of(
+                        podOfNodes(objects),
+                        backupJob(objects),
+                        restoreJob(objects),
+                        podOf(objects, OUTBOX),
+                        podOf(objects, MIRROR)))
+                .extracting(pod -> pod.getSpec().getSecurityContext())
+                .allSatisfy(context -> assertThat(context)
+                        .extracting("runAsUser", "runAsGroup", "fsGroup", "runAsNonRoot")
+                        .containsExactly(null, null, null, true));
+        assertThat(named(objects, NetworkPolicy.class, "replicated-log")
+                        .getSpec()
+                        .getEgress()
+                        .get(1)
+                        .getPorts())
+                .extracting(port -> port.getProtocol() + " " + port.getPort().getIntVal())
+                .contains("UDP 5353", "TCP 5353");
+    }
+
+    @Test
+    void shouldSpreadTheNodesOverZonesWithoutNeedingAny() throws Exception {
+        PodTemplateSpec pod = podOfNodes(render(COMPLETE));
+
+        assertThat(pod.getSpec().getTopologySpreadConstraints()).singleElement().satisfies(spread -> {
+            assertThat(spread)
+                    .extracting("topologyKey", "maxSkew", "whenUnsatisfiable")
+                    .containsExactly("topology.kubernetes.io/zone", 1, "ScheduleAnyway");
+            assertSelects(
+                    spread.getLabelSelector().getMatchLabels(),
+                    pod.getMetadata().getLabels());
+        });
+    }
+
+    private static PodTemplateSpec podOfNodes(List<HasMetadata> objects) {
+        return named(objects, StatefulSet.class, "replicated-log").getSpec().getTemplate();
     }
 
     @Test
