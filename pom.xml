@@ -6,7 +6,7 @@
 
   <groupId>io.replicatedlog</groupId>
   <artifactId>replicated-log-parent</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
 
   <name>Replicated Log Parent</name>
@@ -114,6 +114,7 @@
 
     <!-- Build -->
     <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
+    <cyclonedx-core.version>9.0.5</cyclonedx-core.version>
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <liberty-maven-plugin.version>3.12.0</liberty-maven-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.replicatedlog</groupId>
     <artifactId>replicated-log-parent</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
   </parent>
 
   <artifactId>replicated-log-distribution</artifactId>
@@ -152,6 +152,13 @@
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>${maven-antrun-plugin.version}</version>
+        <dependencies>
+          <dependency>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-core-java</artifactId>
+            <version>${cyclonedx-core.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
           <!-- The runtime's script cannot read server.env in a directory whose name has a space. -->
           <execution>
@@ -249,12 +256,18 @@
             <configuration>
               <skip>${cyclonedx.skip}</skip>
               <target>
-                <xslt in="../src/target/bom.xml" out="${project.build.directory}/replicated-log.cdx.xml" force="true"
+                <xslt in="../src/target/bom.xml" out="${project.build.directory}/bom.xml" force="true"
                       style="src/third-party/bill-of-materials.xsl">
                   <param name="version" expression="${liberty.version}"/>
                   <param name="commands" expression="${project.basedir}/../clients/cli/target/bom.xml"/>
                   <param name="config" expression="${server.config}/"/>
                 </xslt>
+                <exec executable="${java.home}/bin/java" dir="${project.build.directory}" failonerror="true">
+                  <arg value="-cp"/>
+                  <arg pathref="maven.plugin.classpath"/>
+                  <arg file="src/third-party/BillAsJson.java"/>
+                  <arg line="bom.xml replicated-log.cdx.json"/>
+                </exec>
               </target>
             </configuration>
           </execution>

@@ -40,7 +40,9 @@ abstract class DatabaseCommand implements Callable<Integer> {
     @Option(names = "--print-schema", description = "Only print the SQL that creates the tables, for a migration.")
     boolean printsSchema;
 
-    @Option(names = "--print-migration", description = "Only print the SQL that upgrades the tables of release 0.6.0.")
+    @Option(
+            names = "--print-migration",
+            description = "Only print the SQL that upgrades old tables, if the command asks for it.")
     boolean printsMigration;
 
     @Option(names = "--create", description = "First create the tables, if they are missing. Empty ones start over.")

@@ -5,6 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.OutsidePrograms;
+import jakarta.json.Json;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonString;
+import jakarta.json.JsonValue;
+import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -21,7 +27,7 @@ import org.w3c.dom.NodeList;
 @OutsidePrograms
 class BillOfMaterialsIT {
 
-    private static final Path BILL = Path.of("target", "replicated-log.cdx.xml");
+    private static final Path BILL = Path.of("target", "replicated-log.cdx.json");
 
     @Test
     void shouldListEveryConfiguredFeatureOfTheRuntime() throws Exception {
@@ -62,26 +68,26 @@ class BillOfMaterialsIT {
 
     @Test
     void shouldIdentifyTheRuntimeAndTheCodeInsideLibrariesForScanners() throws Exception {
-        assertThat(elements(BILL, "cpe"))
-                .extracting(Element::getTextContent)
+        assertThat(listed("components"))
+                .extracting(component -> component.getString("cpe", ""))
                 .anyMatch(cpe -> cpe.matches("cpe:2.3:a:ibm:websphere_application_server_liberty:[\\d.]+(:\\*){7}"))
                 .anyMatch(cpe -> cpe.matches("cpe:2.3:a:zlib:zlib:[\\d.]+(:\\*){7}"));
-        assertThat(elements(BILL, "purl"))
-                .extracting(Element::getTextContent)
+        assertThat(listed("components"))
+                .extracting(component -> component.getString("purl"))
                 .doesNotHaveDuplicates()
                 .anyMatch(purl -> purl.matches("pkg:maven/com.google.code.gson/gson@[\\d.]+"));
     }
 
     @Test
     void shouldHaveEveryComponentButTheServerAsADependencyOfAnother() throws Exception {
-        List<String> components = elements(BILL, "component").stream()
-                .map(component -> component.getAttribute("bom-ref"))
-                .filter(reference -> !reference.isEmpty() && !reference.endsWith("?type=war"))
+        List<String> components = listed("components").stream()
+                .map(component -> component.getString("bom-ref"))
                 .toList();
 
-        assertThat(elements(BILL, "dependency"))
-                .filteredOn(edge -> "dependency".equals(edge.getParentNode().getNodeName()))
-                .extracting(edge -> edge.getAttribute("ref"))
+        assertThat(listed("dependencies"))
+                .flatMap(node -> node.getOrDefault("dependsOn", JsonValue.EMPTY_JSON_ARRAY)
+                        .asJsonArray()
+                        .getValuesAs(JsonString::getString))
                 .hasSameElementsAs(components);
     }
 
@@ -103,15 +109,16 @@ class BillOfMaterialsIT {
     }
 
     private static List<String> components(String group) throws Exception {
-        return elements(BILL, "component").stream()
-                .filter(component -> group.equals(text(component, "group")))
-                .map(component -> text(component, "name"))
+        return listed("components").stream()
+                .filter(component -> group.equals(component.getString("group", "")))
+                .map(component -> component.getString("name"))
                 .toList();
     }
 
-    private static String text(Element component, String name) {
-        NodeList found = component.getElementsByTagName(name);
-        return found.getLength() == 0 ? "" : found.item(0).getTextContent();
+    private static List<JsonObject> listed(String field) throws IOException {
+        try (JsonReader reader = Json.createReader(Files.newInputStream(BILL))) {
+            return reader.readObject().getJsonArray(field).getValuesAs(JsonObject.class);
+        }
     }
 
     private static List<Element> elements(Path file, String name) throws Exception {

@@ -28,7 +28,7 @@ final class TableFailures {
             return new HandlerUnavailableException("the database is unavailable (" + cause + ")", failure);
         }
         String remedy = "42501".equals(failure.getSQLState())
-                ? "Grant the privileges that docs/develop/inbox.md lists"
+                ? "Grant the privileges that docs/operate/outbox-and-mirror.md lists"
                 : "If they are in another schema, set replicatedlog." + kind
                         + ".table=SCHEMA.TABLE. Otherwise, unless a restore is running, run the SQL of \"replicated-log "
                         + kind
