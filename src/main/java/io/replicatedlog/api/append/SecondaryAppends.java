@@ -5,6 +5,7 @@ import io.replicatedlog.api.forward.AppendForwarder;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.api.forward.SharedAppend;
 import io.replicatedlog.election.Leadership;
+import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.identity.IdentityStore;
@@ -75,10 +76,10 @@ class SecondaryAppends {
         boolean hasCondition = !request.condition().expectedEnds().isEmpty()
                 || !request.streams().expected().isEmpty();
         boolean mayBeRefused = hasCondition || !request.condition().key().isEmpty();
-        if (mayBeRefused && w.nodes() > nodes / 2 + 1) {
+        if (mayBeRefused && w.nodes() > Quorum.majority(nodes)) {
             return Optional.empty(); // its refusal would wait with its neighbours for a node that is down
         }
-        boolean mayWaitLonger = hasCondition && w.nodes() <= nodes / 2; // a conflict waits for a majority
+        boolean mayWaitLonger = hasCondition && w.nodes() < Quorum.majority(nodes); // a conflict waits for one
         SharedAppend.Kind kind = new SharedAppend.Kind(
                 submission.sender().credentials(), List.of(w, request.timeoutMs(), mayWaitLonger));
         return AppendJson.line(request)
