@@ -21,8 +21,13 @@ export function current(byDefault) {
  */
 export function address(view, parameters = {}) {
   const query = Object.entries(parameters).flatMap(([name, values]) => [values].flat().map((value) => [name, value])).filter(([, value]) => value !== '')
-    .map(([name, value]) => `${name}=${encodeURIComponent(value).replaceAll('%3A', ':')}`).join('&');
+    .map(([name, value]) => `${name}=${encoded(String(value))}`).join('&');
   return `#${view}${query && `?${query}`}`;
+}
+
+/** @param {string} value may come from a message, whose JSON can escape half of a surrogate pair */
+function encoded(value) {
+  return encodeURIComponent(value.replace(/\p{Cs}/gu, '\ufffd')).replaceAll('%3A', ':');
 }
 
 /**

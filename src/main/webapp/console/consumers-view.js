@@ -106,7 +106,9 @@ export class ConsumersView {
     if ((offset === '') === (at === '')) throw new Error('Give either an offset or a time');
     const { name } = this.#one;
     const target = offset ? { to: Number(offset) } : { since: new Date(at).toISOString() };
+    const visit = this.#visits;
     const { position, before, passed } = await post(name, 'rewind', { ...target, dryRun: true });
+    if (visit !== this.#visits) return; // the page shows another consumer by now
     const effect = position <= before.position ? `${name} handles all its entries from there on again, also those that it has handled.`
       : `The consumer ${name} never handles its entries from offset ${before.position} to before ${position}`
         + `${passed ? `; that passes ${counted(passed, 'unhandled ')}` : ''}. To skip only one entry, set it aside instead.`;

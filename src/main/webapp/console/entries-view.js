@@ -8,7 +8,7 @@ import { FilterForm } from './filter-form.js';
 import { $, element, entitle, field, say } from './page.js';
 import { rememberedPlace, rememberPlace, returnTo } from './place.js';
 import { OF_CONSUMER, Rights } from './rights.js';
-import { keepReachable, listenToKeys } from './row-keys.js';
+import { keepingThePlace, keepReachable, listenToKeys } from './row-keys.js';
 import { Selection } from './selection.js';
 import { SpreadsheetDialog } from './spreadsheet.js';
 import { streamsWith } from './streams.js';
@@ -37,7 +37,7 @@ export class EntriesView {
     $('pause').addEventListener('click', () => this.#pause(!this.#feed?.isPaused));
     // An open row must not move away under the reader.
     $('entries').addEventListener('click', ({ target }) => /** @type {Element} */ (target).closest('button') && this.#pause(true));
-    $('older').addEventListener('click', () => this.#feed.loadOlder());
+    $('older').addEventListener('click', () => keepingThePlace(() => this.#feed.loadOlder()));
     $('newest').addEventListener('click', () => {
       this.#load();
       $('entries-state').focus();

@@ -70,6 +70,7 @@ export class Feed {
    * @param {() => void} loaded is called when those rows are there
    */
   async start(mayReadErasures, { oldest, newest }, loaded) {
+    const wasOpenEnded = this.selection.isOpenEnded;
     if (newest !== undefined) [this.older, this.hasOlder, this.hasNewer] = [newest, true, true];
     await this.loadOlder();
     while ((this.#head === null || this.older === null) && await this.#rests(AGAIN_MS)) await this.loadOlder();
@@ -80,6 +81,8 @@ export class Feed {
     while (this.selection.isOpenEnded && await this.#rests(this.problem ? AGAIN_MS : BETWEEN_POLLS_MS)) {
       if (!this.isPaused && !this.hasNewer && !document.hidden) await this.#attempt(() => this.#loadNewer());
     }
+    // The period has ended, perhaps while the page was paused or hidden.
+    if (wasOpenEnded && !this.hasNewer && !this.#end.signal.aborted) this.#reload();
   }
 
   stop() {
@@ -111,7 +114,7 @@ export class Feed {
       const status = error instanceof Refused ? error.status : 0;
       if (this.#head !== null && (status === 409 || status === 410)) return this.#reload(); // a restore, a revert or a trim
       if (status >= 400 && status < 500 && status !== 429) this.stop();
-      this.problem = status ? error.message : 'No answer from the node; trying again';
+      this.problem = status ? error.message : 'No answer from the node';
     }
     this.#changed();
   }

@@ -37,6 +37,13 @@ export function focusFirstRow() {
   return first !== null;
 }
 
+/** @param {() => Promise<void>} loadOlder afterwards, a reader with a keyboard continues at the first row that it has added */
+export async function keepingThePlace(loadOlder) {
+  const last = $('older').matches(':focus-visible') ? $('entries').lastElementChild : null;
+  await loadOlder();
+  if (last?.nextElementSibling && !$('entries').contains(document.activeElement) && !document.activeElement.closest('form')) focusRow(last.nextElementSibling);
+}
+
 export function listenToKeys() {
   $('entries').addEventListener('focusin', ({ target }) => makeCurrent(/** @type {Element} */ (target).closest('li')));
   addEventListener('keydown', (event) => {

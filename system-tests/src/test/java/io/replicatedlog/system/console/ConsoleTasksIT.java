@@ -272,6 +272,60 @@ class ConsoleTasksIT {
     }
 
     @Test
+    void shouldShowAMessageWithHalfASurrogatePair() {
+        append("shop", "order-1", "{\"type\":\"cut \\ud83d\",\"name\":\"\\udc00\"}");
+        enterAsAdministrator("");
+
+        page.click("#entries .message");
+
+        page.awaitText("#entries pre", "\"name\"");
+    }
+
+    @Test
+    void shouldShowEveryEntryOfAPeriodThatEndsDuringAPause() {
+        long first = append("shop", "order-1", "first");
+        enterAsAdministrator("");
+        page.awaitOffsets(first);
+        browser.get(secondary.url() + "/#entries?until="
+                + Instant.now().plusSeconds(8).truncatedTo(ChronoUnit.SECONDS));
+        await().until(() -> !page.find("#until").getDomProperty("value").isEmpty());
+        page.awaitText("#entries-state", "following");
+
+        page.click("#pause");
+        long second = append("shop", "order-1", "second");
+
+        page.awaitOffsets(second, first);
+    }
+
+    @Test
+    void shouldNotAskToRewindAConsumerThatThePageHasLeft() {
+        order(1);
+        List.of("billing", "shipping")
+                .forEach(name -> append(name, "consumer:" + name, "{\"streams\":\"order-*\",\"next\":3}"));
+        enterAsAdministrator("#consumers?name=billing");
+        page.awaitText("#consumers-table", "billing");
+        browser.executeScript("""
+                const original = fetch;
+                window.fetch = async (url, options) => {
+                  const answer = await original(url, options);
+                  if (String(url).endsWith('/rewind')) {
+                    const preview = await answer.json();
+                    await new Promise((go) => { window.release = go; });
+                    answer.json = async () => preview;
+                  }
+                  return answer;
+                };""");
+        page.find("#rewind-offset").sendKeys("0", Keys.ENTER);
+        await().until(() -> browser.executeScript("return window.release !== undefined"), Boolean.TRUE::equals);
+        browser.get(secondary.url() + "/#consumers?name=shipping");
+        page.awaitText("#consumers-table", "shipping");
+
+        browser.executeAsyncScript("release(); setTimeout(arguments[0])");
+
+        assertThat(page.find("#confirm").isDisplayed()).isFalse();
+    }
+
+    @Test
     void shouldOfferEveryFieldAndDownloadAnyKey(@TempDir Path downloads) throws IOException {
         append(
                 "shop",
@@ -344,7 +398,8 @@ class ConsoleTasksIT {
 
         page.press("j", Keys.END, Keys.ARROW_DOWN, Keys.ENTER);
         page.awaitText("#entries-state", "The newest 200");
-        page.press(Keys.ENTER);
+        assertThat(page.focused()).isEqualTo(page.find("#entries li:nth-child(101) .message"));
+        page.press(Keys.END, Keys.ARROW_DOWN, Keys.ENTER);
         page.awaitText("#entries li:last-child", "1\\u202e23");
         page.press("j", Keys.END);
         int top = page.top("#entries li:last-child");
