@@ -114,6 +114,7 @@ class GuardsIT {
                 page.press(tokens.of("log-admin"), Keys.ENTER);
                 page.awaitText("#rules", "expires mail-*=9y · retention 5,000,000 bytes · keep 90d · no new log");
                 page.click("#operate summary");
+                page.click("#next option:last-child");
                 page.click("#operate form[name=lead] button");
                 page.awaitText("#confirm", "other rules than the present primary (" + kinds + ")");
                 page.press(Keys.ESCAPE);
