@@ -65,10 +65,10 @@ class FaultyPlaceIT {
     @Test
     void shouldMoveTheClockOfANode() {
         NodeClock clock = assumed(place.clock);
-        clock.jump(3_600);
+        clock.jump(7_200); // timestamps fall again only from more than an hour ahead
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> assertThat(timestamp(append()))
-                        .isCloseTo(Instant.now().plusSeconds(3_600), within(1, ChronoUnit.MINUTES)));
+                        .isCloseTo(Instant.now().plusSeconds(7_200), within(1, ChronoUnit.MINUTES)));
 
         clock.heal();
         await().atMost(Duration.ofSeconds(10))
