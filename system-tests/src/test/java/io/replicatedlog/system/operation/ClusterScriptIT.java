@@ -181,8 +181,7 @@ class ClusterScriptIT {
     /** The manual lists the files of a node. */
     @Test
     void shouldWipeAllFilesOfAConfiguredDirectoryAndNoOthers() throws Exception {
-        Path data =
-                Files.createDirectories(elsewhere.resolve("data/stream-index")).getParent();
+        Path data = elsewhere.resolve("data");
         Files.writeString(Files.createDirectories(FILES.resolve("node1")).resolve("data-directory"), data.toString());
         String table = Files.readString(Path.of("docs/internals/architecture.md"))
                 .replaceAll("(?s).*in the data directory \\| content|\n\n.*", "");
@@ -196,6 +195,7 @@ class ClusterScriptIT {
                 .toList();
         assertThat(names).contains("erased", "stream-index/CURRENT");
         for (String name : names) {
+            Files.createDirectories(data.resolve(name).getParent());
             Files.createFile(data.resolve(name));
         }
         Files.createFile(data.resolve("notes.txt"));
