@@ -62,10 +62,11 @@ export class ConsumersView {
    * @param {string} effect
    * @param {string} route
    * @param {object} body
+   * @param {Parameters<typeof ask>[0]['follow']} [follow]
    */
-  #ask(what, effect, route, body) {
+  #ask(what, effect, route, body, follow) {
     const { name } = this.#one;
-    ask({ what, effect, run: () => post(name, route, body) }, $('changed'));
+    ask({ what, effect, run: () => post(name, route, body), follow }, $('changed'));
   }
 
   /** @param {number} offset */
@@ -83,12 +84,8 @@ export class ConsumersView {
     const { name, owner, position, failedEntries } = before;
     const offsets = body.offsets ?? failedEntries.map(({ offset }) => offset);
     const isRetried = (/** @type {number} */ offset) => offsets.includes(offset) || (!body.offsets && offset < position);
-    ask({
-      what: `Retry ${which}`,
-      effect: `${name} handles ${which} again, before any other entry${owner ? '' : ', once an instance runs'}. An entry that fails again is set aside again.`,
-      run: () => post(name, 'retry', body),
-      follow: (tell) => followRetry(path(name), before, isRetried, tell),
-    }, $('changed'));
+    const effect = `${name} handles ${which} again, before any other entry${owner ? '' : ', once an instance runs'}. An entry that fails again is set aside again.`;
+    this.#ask(`Retry ${which}`, effect, 'retry', body, (tell) => followRetry(path(name), before, isRetried, tell));
   }
 
   /**

@@ -210,9 +210,10 @@ export class Feed {
     const none = isSearch || since || until || offset || this.hasOlder ? 'No entry matches'
       : stream ? `${stream} has no entries${stream.endsWith('*') ? '' : `; ${stream}* shows all streams that start like this`}` : 'The log has no entries yet';
     const shown = count === 0 ? none : `${this.hasNewer ? '' : this.hasOlder ? 'The newest' : count > 1 ? 'All' : ''} ${number.format(count)} ${count === 1 ? 'entry' : 'entries'}`.trim();
-    if (this.hasNewer) return `${count === 0 ? 'No entry' : shown}; newer ones are not on this page${searched}${this.isTrimmed ? '. Older entries were trimmed' : ''}`;
+    const omitted = `${this.isTrimmed ? '. Older entries were trimmed' : ''}${this.#lacksErased ? '. Erased entries cannot be searched' : ''}`;
+    if (this.hasNewer) return `${count === 0 ? 'No entry' : shown}; newer ones are not on this page${searched}${omitted}`;
     const missing = offset && count > 0 && !this.#rows.querySelector(`[data-offset="${offset}"]`) ? `. Entry ${offset} is not among them` : '';
     const following = !this.selection.isOpenEnded ? '' : this.isPaused ? ' · paused' : ' · following';
-    return `${shown}${offset && count > 0 ? ` up to offset ${offset}` : ''}${searched}${missing}${this.isTrimmed ? '. Older entries were trimmed' : ''}${this.#lacksErased ? '. Erased entries cannot be searched' : ''}${following}`;
+    return `${shown}${offset && count > 0 ? ` up to offset ${offset}` : ''}${searched}${missing}${omitted}${following}`;
   }
 }
