@@ -38,13 +38,13 @@ public enum Csv {
 
     /** A number of JSON with a fraction or an exponent is no id, so a sum matters more than its last digits. */
     private static final Pattern QUANTITY =
-            Pattern.compile("(?=.*[.eE])-?[0-9]{1,15}(\\.[0-9]{1,80})?([eE][-+]?" + EXPONENT + ")?");
+            Pattern.compile("(?=.{1,16}[.eE])-?[0-9]{1,15}(\\.[0-9]{1,80})?([eE][-+]?" + EXPONENT + ")?");
 
     /** A spreadsheet reads these as what they are. */
     private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}( [0-9]{2}:[0-9]{2}:[0-9]{2})?");
 
     /** Such as 007, 1e5, 1-2 or +49 30 1234, which would become another number or a date. It has no quote, so it is safe in a formula. */
-    private static final Pattern LIKE_A_NUMBER = Pattern.compile("(?=.*[0-9])[-+0-9 .,:/()%eE\\p{Sc}]{1,250}");
+    private static final Pattern LIKE_A_NUMBER = Pattern.compile("(?=.{0,249}[0-9])[-+0-9 .,:/()%eE\\p{Sc}]{1,250}");
 
     private static final Pattern FORMULA = Pattern.compile("[\\s\\p{Z}\\p{Cf}]*+[-=+@\\uFF1D\\uFF0B\\uFF0D\\uFF20]");
 
