@@ -25,7 +25,11 @@ public final class ReadShare {
 
     private static final long LATER_PATIENCE_MS = 20_000;
 
+    /** Each read that waits for a turn blocks a thread. */
+    static final int MAX_QUEUED_WITHOUT_ROOM = 32;
+
     private final HeapBudget.Lease lease;
+    private final Turns withoutRoom;
     private final Runnable requireWanted;
 
     /** The size of what the response keeps to its end. */
@@ -51,9 +55,13 @@ public final class ReadShare {
         }
     }
 
-    /** @param requireWanted runs between the slices of a long read, and throws to end it */
-    public ReadShare(HeapBudget.Lease lease, Runnable requireWanted) {
+    /**
+     * @param withoutRoom the few turns of an owner that already waits for room
+     * @param requireWanted runs between the slices of a long read, and throws to end it
+     */
+    public ReadShare(HeapBudget.Lease lease, Turns withoutRoom, Runnable requireWanted) {
         this.lease = lease;
+        this.withoutRoom = withoutRoom;
         this.requireWanted = requireWanted;
     }
 
@@ -71,7 +79,7 @@ public final class ReadShare {
         while (true) {
             read = 0;
             try {
-                T result = turns.take(lease.owner(), this::mayPause, attempt);
+                T result = allowed(turns).take(lease.owner(), this::mayPause, attempt);
                 lease.resize(leaseFor(read));
                 return result;
             } catch (NoRoom none) {
@@ -83,6 +91,17 @@ public final class ReadShare {
                                 : none.wanted); // a page that grows may need still more
             }
         }
+    }
+
+    /** An owner that waits for room will drop most of what it reads. It reads on, because only that shows which responses are small. */
+    private Turns allowed(Turns usual) {
+        if (!lease.isOwnerWaiting()) {
+            return usual;
+        }
+        if (!hasBegun && withoutRoom.waiting(lease.owner()) >= MAX_QUEUED_WITHOUT_ROOM) {
+            throw TooManyReadersException.ofMemory();
+        }
+        return withoutRoom;
     }
 
     /** Notes the size of all that the running attempt has read. */

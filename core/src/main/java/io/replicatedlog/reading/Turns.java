@@ -72,6 +72,11 @@ public final class Turns {
         }
     }
 
+    /** The number of an owner's reads that wait for a turn. */
+    synchronized int waiting(String owner) {
+        return waiting.containsKey(owner) ? waiting.get(owner).size() : 0;
+    }
+
     /** Lets others work first, if the calling thread has a turn and its slice is over. The caller must hold no lock. */
     public static void pass() {
         Turn turn = CURRENT.get();

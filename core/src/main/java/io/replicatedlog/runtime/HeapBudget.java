@@ -1,9 +1,9 @@
 package io.replicatedlog.runtime;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -30,8 +30,8 @@ public final class HeapBudget {
     private final long bytes;
     private final Map<String, Long> byOwner = new HashMap<>();
 
-    /** The longest wait first. */
-    private final List<Wait> waits = new ArrayList<>();
+    /** The longest wait first. Also read without the monitor. */
+    private final List<Wait> waits = new CopyOnWriteArrayList<>();
 
     private long held;
     private long shortages;
@@ -117,6 +117,11 @@ public final class HeapBudget {
 
         public long bytes() {
             return own;
+        }
+
+        /** Returns whether any lease of the same owner waits for room. */
+        public boolean isOwnerWaiting() {
+            return waits.stream().anyMatch(wait -> wait.lease().owner.equals(owner));
         }
 
         /** Sets the size, if there is room. A smaller size always fits. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,7 @@ class SharedSourceTest {
     private final SampleReads node = new SampleReads(log);
     private final HeapBudget budget = new HeapBudget(1 << 30);
     private final HeapBudget.Lease others = budget.lease("others");
+    private final Turns withoutRoom = new Turns(1, node.time);
 
     SharedSourceTest() {
         byte[] large = "x".repeat(MESSAGE_BYTES).getBytes(UTF_8);
@@ -76,16 +78,41 @@ class SharedSourceTest {
     @Test
     void shouldWaitForRoomInsteadOfShorteningAPage() throws Exception {
         others.resize(budget.bytes() - 3 * MESSAGE_BYTES);
-        FutureTask<List<Long>> read = new FutureTask<>(() -> offsets(shared("stream"), 0, 5, true));
-        Thread reader = new Thread(read);
-        reader.start();
-        await().pollDelay(0, TimeUnit.SECONDS)
-                .pollInterval(1, TimeUnit.MILLISECONDS)
-                .until(() -> reader.getState() == Thread.State.TIMED_WAITING);
+        FutureTask<List<Long>> read =
+                startUntil(Thread.State.TIMED_WAITING, () -> offsets(shared("stream"), 0, 5, true));
 
         others.close();
 
         assertThat(read.get(1, TimeUnit.MINUTES)).containsExactly(0L, 1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldQueueAndThenRejectOnlyTheNewReadsOfAnOwnerThatWaitsForRoom() throws Exception {
+        others.resize(budget.bytes());
+        FutureTask<Boolean> large = startUntil(
+                Thread.State.TIMED_WAITING, () -> budget.lease("reader").resize(MESSAGE_BYTES, 60_000));
+        ReadShare begun = share("reader");
+        begun.begin(true);
+        List<FutureTask<String>> queued = new ArrayList<>();
+
+        withoutRoom.take("a search", () -> true, () -> {
+            while (queued.size() < ReadShare.MAX_QUEUED_WITHOUT_ROOM) {
+                queued.add(startUntil(Thread.State.WAITING, () -> readLittle(share("reader"))));
+            }
+            assertThatThrownBy(() -> readLittle(share("reader"))).isInstanceOf(TooManyReadersException.class);
+            assertThat(readLittle(share("another"))).isEqualTo("little");
+            queued.add(startUntil(Thread.State.WAITING, () -> readLittle(begun)));
+            others.close();
+            return assertThat(readLittle(share("reader"))).isEqualTo("little");
+        });
+
+        assertThat(large.get()).isTrue();
+        assertThat(queued).allSatisfy(read -> assertThat(read.get()).isEqualTo("little"));
+    }
+
+    private String readLittle(ReadShare share) {
+        return share.read(new Turns(1, node.time), () -> "little");
     }
 
     @Test
@@ -108,7 +135,7 @@ class SharedSourceTest {
     @Test
     void shouldFinishALongScanForLittleWhileOthersHoldEverything() {
         others.resize(budget.bytes());
-        ReadShare share = new ReadShare(budget.lease("reader"), () -> {});
+        ReadShare share = share("reader");
 
         String found = share.read(new Turns(1, node.time), () -> {
             node.time.advance(Turns.SLICE_MS);
@@ -122,7 +149,22 @@ class SharedSourceTest {
 
     private SharedSource shared(String kind) {
         Turns turns = new Turns(1, node.time);
-        return new SharedSource(source(kind), new ReadShare(budget.lease("reader"), () -> {}), turns, turns);
+        return new SharedSource(source(kind), share("reader"), turns, turns);
+    }
+
+    private ReadShare share(String owner) {
+        return new ReadShare(budget.lease(owner), withoutRoom, () -> {});
+    }
+
+    /** Runs a task on a thread of its own, until that waits. */
+    private static <T> FutureTask<T> startUntil(Thread.State waiting, Callable<T> task) {
+        FutureTask<T> result = new FutureTask<>(task);
+        Thread thread = new Thread(result);
+        thread.start();
+        await().pollDelay(0, TimeUnit.SECONDS)
+                .pollInterval(1, TimeUnit.MILLISECONDS)
+                .until(() -> thread.getState() == waiting);
+        return result;
     }
 
     private EntrySource source(String kind) {

@@ -16,7 +16,10 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Gives each read its share of the heap and the processors, by the name in its token. All searches together get half of the processors. Thread-safe. */
+/**
+ * Gives each read its share of the heap and the processors, by the name in its token. Searches, and the reads of names that wait for heap,
+ * together get half of the processors. Thread-safe.
+ */
 @ApplicationScoped
 class ReadShares {
 
@@ -39,7 +42,7 @@ class ReadShares {
     /** Must be called on the request's own thread, and only once. */
     ReadShare of(HttpServletRequest request) {
         return new ReadShare(
-                heap.forResponse(request, access.permit(request).caller().name()), () -> {});
+                heap.forResponse(request, access.permit(request).caller().name()), searches, () -> {});
     }
 
     /** As {@link ReadShare#read}, for a response that is no search. */
@@ -54,7 +57,7 @@ class ReadShares {
         }
         Permit permit = access.permit(request);
         ReadShare share =
-                new ReadShare(heap.forResponse(request, permit.caller().name()), () -> {
+                new ReadShare(heap.forResponse(request, permit.caller().name()), searches, () -> {
                     permit.requireUnrevoked();
                     if (hasLeft.getAsBoolean() || node.readers().isClosed()) {
                         throw new RequestRefusedException(

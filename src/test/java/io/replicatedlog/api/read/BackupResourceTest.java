@@ -13,6 +13,7 @@ import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.reading.ShownRecords;
+import io.replicatedlog.reading.Turns;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.runtime.Liveness;
@@ -20,6 +21,7 @@ import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.settings.NodeConfigReader;
 import io.replicatedlog.storage.LastBackup;
 import io.replicatedlog.storage.Storage;
+import io.replicatedlog.time.Clock;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.container.AsyncResponse;
 import jakarta.ws.rs.core.Response;
@@ -87,7 +89,7 @@ class BackupResourceTest {
         inject("shares", new ReadShares() {
             @Override
             ReadShare of(HttpServletRequest request) {
-                return new ReadShare(new HeapBudget(1 << 30).lease("backup"), () -> {});
+                return new ReadShare(new HeapBudget(1 << 30).lease("backup"), new Turns(1, Clock.SYSTEM), () -> {});
             }
         });
         inject("answers", new ReadAnswers() {
