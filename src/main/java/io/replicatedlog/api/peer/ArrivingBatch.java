@@ -1,6 +1,5 @@
 package io.replicatedlog.api.peer;
 
-import io.replicatedlog.secondary.BatchWork;
 import java.io.InputStream;
 import org.apache.commons.io.input.ProxyInputStream;
 
@@ -10,19 +9,20 @@ final class ArrivingBatch extends ProxyInputStream {
     /** A smaller batch crosses any link in time, and proves nothing about larger ones. */
     private static final int SMALL_BYTES = 16 * 1024;
 
-    private final BatchWork work;
-    private long bytes;
+    private final Runnable report;
+    private final boolean isLarge;
 
-    ArrivingBatch(InputStream body, BatchWork work) {
+    /** @param announcedBytes by the request. Counting the bytes instead would report the first part too late to prevent an election */
+    ArrivingBatch(InputStream body, long announcedBytes, Runnable report) {
         super(body);
-        this.work = work;
+        this.report = report;
+        this.isLarge = announcedBytes > SMALL_BYTES;
     }
 
     @Override
     protected void afterRead(int count) {
-        bytes += count;
-        if (count > 0 && bytes > SMALL_BYTES) {
-            work.arriving();
+        if (count > 0 && isLarge) {
+            report.run();
         }
     }
 }

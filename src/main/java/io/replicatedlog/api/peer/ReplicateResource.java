@@ -25,11 +25,13 @@ import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.tls.CertificateWatch;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
@@ -72,9 +74,10 @@ public class ReplicateResource {
     @POST
     @Path("/replicate")
     @Consumes(Batch.MEDIA_TYPE)
-    public CompletionStage<Response> batch(InputStream body) throws IOException {
+    public CompletionStage<Response> batch(InputStream body, @Context HttpServletRequest http) throws IOException {
+        InputStream arriving = new ArrivingBatch(body, http.getContentLengthLong(), replica.work()::arriving);
         return testingBlock
-                .pass(() -> bodies.readRecords(new ArrivingBatch(body, replica.work()), ReplicateResource::batch)
+                .pass(() -> bodies.readRecords(arriving, ReplicateResource::batch)
                         .thenApply(batch -> acknowledge(replica.receive(batch))))
                 .exceptionally(ProblemMapper::answer);
     }
