@@ -53,7 +53,7 @@ class DatabaseLoginIT extends BesideDatabase {
                 .output();
 
         db.sql("CREATE SCHEMA events");
-        relay("jdbc:" + db.url().replace("app@", "") + "?user=app&currentSchema=events", "--once")
+        relay("jdbc:" + db.url().replace("app@", "") + "?user=app&currentSchema=events", "--move-pin")
                 .output();
         assertThat(db.one("SELECT name FROM events.outbox_state")).isEqualTo("shop");
     }
