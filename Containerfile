@@ -1,10 +1,10 @@
 # One image for every node; the environment says who its members are. It has the runtime that the tests ran on, from Maven, on a HotSpot
 # JRE as all measurements were made on.
 #
-# BUILD has Maven and a JDK from 17 on, BASE a JRE of any release from there on, and bash. Where Podman knows no registry to look in, give
+# BUILD has Maven 3.10 and a JDK from 25 on, BASE a JRE of any release from there on, and bash. Where Podman knows no registry to look in, give
 # the images' full names. (.ci/base-image makes one that does for both.)
-ARG BUILD=maven:3.9-eclipse-temurin-17-noble
-ARG BASE=eclipse-temurin:17-jre-noble
+ARG BUILD=maven:3.10-eclipse-temurin-25-noble
+ARG BASE=eclipse-temurin:25-jre-noble
 
 FROM ${BUILD} AS build
 USER root

@@ -37,7 +37,7 @@
   <properties>
     <!-- Each module sets this to its folder "src". With Maven's default, `mvn liberty:dev` takes the server's sources for those of this POM. -->
     <source.folder>none</source.folder>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The bill of materials has eight hashes of each library, which take half a minute for RocksDB. -->
     <cyclonedx.skip>true</cyclonedx.skip>
@@ -47,25 +47,25 @@
     <!-- The platform. The runtime is the one place to change when a release with security fixes can be had. -->
     <liberty.version>26.0.0.5</liberty.version>
     <jakartaee.version>11.0.0</jakartaee.version>
-    <microprofile-metrics.version>5.1.1</microprofile-metrics.version>
+    <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
     <microprofile.version>7.1</microprofile.version>
     <reactive-messaging.version>3.0.1</reactive-messaging.version>
     <reactive-streams-operators.version>3.0.1</reactive-streams-operators.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <httpcore5.version>5.4.3</httpcore5.version>
+    <httpcore5.version>5.5.1</httpcore5.version>
     <postgresql.version>42.7.15</postgresql.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <spring-6.version>6.2.19</spring-6.version>
-    <micrometer-tracing.version>1.6.9</micrometer-tracing.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <h2.version>2.5.252</h2.version>
+    <micrometer-tracing.version>1.8.1</micrometer-tracing.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <h2.version>2.6.260</h2.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
     <!-- The server provides this API at run time, so its version follows liberty.version. -->
@@ -91,51 +91,51 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC -Dsun.net.httpserver.nodelay=true</argLine>
     <!-- Benchmarks need the optimizing compiler. -->
     <integration.options/>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
-    <testng-engine.version>1.0.6</testng-engine.version>
+    <testng-engine.version>1.1.1</testng-engine.version>
     <hikari.version>7.1.0</hikari.version>
-    <selenium.version>4.52.0</selenium.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <selenium.version>4.55.0</selenium.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian-liberty.version>2.1.3</arquillian-liberty.version>
     <microshed.version>0.9.2</microshed.version>
     <shrinkwrap.version>1.2.6</shrinkwrap.version>
-    <jimfs.version>1.3.1</jimfs.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <parsson.version>1.1.9</parsson.version>
-    <jackson-3.version>3.3.0</jackson-3.version>
-    <yasson.version>3.0.4</yasson.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <jackson-3.version>3.3.1</jackson-3.version>
+    <yasson.version>3.0.5</yasson.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <lincheck.version>3.7</lincheck.version>
-    <kubernetes-client.version>7.7.0</kubernetes-client.version>
+    <kubernetes-client.version>8.0.0</kubernetes-client.version>
 
     <!-- Build -->
-    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
-    <cyclonedx-core.version>9.0.5</cyclonedx-core.version>
+    <build-helper-maven-plugin.version>3.9.1</build-helper-maven-plugin.version>
+    <cyclonedx-core.version>13.5.0</cyclonedx-core.version>
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <liberty-maven-plugin.version>3.12.0</liberty-maven-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
-    <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
-    <maven-pmd-plugin.version>3.28.0</maven-pmd-plugin.version>
-    <maven-resources-plugin.version>3.3.1</maven-resources-plugin.version>
-    <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
-    <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
-    <maven-surefire-report-plugin.version>3.6.0</maven-surefire-report-plugin.version>
+    <maven-pmd-plugin.version>3.29.0</maven-pmd-plugin.version>
+    <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <maven-surefire-report-plugin.version>3.7.0</maven-surefire-report-plugin.version>
     <maven-war-plugin.version>3.5.1</maven-war-plugin.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
 
@@ -348,11 +348,11 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Build with a JDK 17 or newer (JAVA_HOME decides which one Maven uses).</message>
+                  <version>[25,)</version>
+                  <message>Build with a JDK 25 or newer (JAVA_HOME decides which one Maven uses).</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.1,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions>
                   <unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>

@@ -1,6 +1,6 @@
 # An image from the files of a release alone: podman build -f Containerfile -t replicated-log-jar .
 # It runs the program: a node, a command, or "replicated-log dev". Compose and Kubernetes need the image that a clone builds.
-ARG BASE=eclipse-temurin:17-jre-noble
+ARG BASE=eclipse-temurin:25-jre-noble
 FROM ${BASE}
 
 USER root

@@ -11,7 +11,7 @@ name=replicated-log-lab-$$
 nodes=(n1 n2 n3)
 machines=("${nodes[@]}" admin)
 kept=target/systemd
-packages=openjdk-17-jre-headless,ca-certificates-java,systemd,systemd-sysv,dbus,sudo,curl,procps,python3,rclone
+packages=openjdk-25-jre-headless,ca-certificates-java,systemd,systemd-sysv,dbus,sudo,curl,procps,python3,rclone
 image=localhost/replicated-log-systemd:$(cksum <<<"$packages" | cut -d ' ' -f 1)
 step=prepare
 
@@ -44,7 +44,7 @@ await_log() { await on admin '[ "$(replicated-log status | grep -c " healthy ")"
 make_image() {
   local root
   root=$(mktemp -d -p /var/tmp)
-  debootstrap --variant=minbase --include="$packages" bookworm "$root" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
+  debootstrap --variant=minbase --include="$packages" trixie "$root" ${DEBIAN_MIRROR:+"$DEBIAN_MIRROR"}
   systemctl --root="$root" mask apt-daily.timer apt-daily-upgrade.timer systemd-timesyncd.service
   : >"$root/etc/machine-id"
   echo DefaultTasksMax=1150 >>"$root/etc/systemd/system.conf" # about the default of a machine with 1 GiB

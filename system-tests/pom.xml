@@ -137,7 +137,7 @@
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
       <scope>test</scope>
     </dependency>
@@ -212,8 +212,8 @@
     <profile>
       <id>peers</id>
       <properties>
-        <jnats.version>2.21.1</jnats.version>
-        <kafka.version>4.1.0</kafka.version>
+        <jnats.version>2.26.4</jnats.version>
+        <kafka.version>4.4.0</kafka.version>
       </properties>
       <dependencies>
         <dependency>

@@ -70,7 +70,7 @@
     <dependency>
       <groupId>io.smallrye.config</groupId>
       <artifactId>smallrye-config</artifactId>
-      <version>3.16.0</version>
+      <version>4.3.1</version>
       <scope>test</scope>
     </dependency>
 
@@ -94,7 +94,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.eclipse</groupId>
+      <groupId>org.eclipse.yasson</groupId>
       <artifactId>yasson</artifactId>
       <version>${yasson.version}</version>
       <scope>test</scope>

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import * as http from 'node:http';
 import * as https from 'node:https';
-import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { createSecureContext } from 'node:tls';
 import { clearTimeout, setTimeout } from './time.js';
 
 /** A node closes an idle connection after 75 s. */
@@ -33,7 +33,7 @@ export class Connections {
   constructor(caFile?: string) {
     const ca = caFile === undefined ? undefined : new TextDecoder().decode(readFileSync(caFile));
     if (ca?.includes('BEGIN CERTIFICATE') === false) throw new TypeError(`${caFile} is no PEM file with certificates`);
-    const trust = ca === undefined ? {} : { secureContext: createSecureContext({ ca, allowPartialTrustChain: true } as SecureContextOptions) };
+    const trust = ca === undefined ? {} : { secureContext: createSecureContext({ ca, allowPartialTrustChain: true }) };
     this.#secure = new https.Agent({ keepAlive: true, timeout: IDLE_MS, ...trust });
   }
 

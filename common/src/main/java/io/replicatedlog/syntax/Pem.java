@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The blocks of a PEM text. Text between blocks is ignored, and no message contains a key. Java 17 parses only certificates, and
+ * The blocks of a PEM text. Text between blocks is ignored, and no message contains a key. Java's own decoder is a preview, and
  * Bouncy Castle would add 9 MB to the server and to every service that uses the PostgreSQL library.
  */
 public record Pem(String text) {

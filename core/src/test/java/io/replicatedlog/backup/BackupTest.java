@@ -301,7 +301,7 @@ class BackupTest {
     private void assertRefusedIfDamaged(byte[] whole, int end) throws IOException {
         for (int position = 0; position < end; position++) {
             byte[] damaged = whole.clone();
-            damaged[position] ^= 1 << position % 8;
+            damaged[position] ^= (byte) (1 << position % 8);
             assertRefused("byte " + position, damaged);
         }
     }

@@ -1,7 +1,6 @@
 package io.replicatedlog.backup;
 
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Turns an operator's argument into a path. Java decodes names with the character set of the locale, and replaces bytes that
@@ -30,8 +29,8 @@ public final class FileNames {
             throw new UndecodableException("The name of " + name);
         }
         Path path = Path.of(name);
-        if (!path.isAbsolute() && workingDirectoryFault().isPresent()) {
-            throw workingDirectoryFault().orElseThrow();
+        if (!path.isAbsolute() && System.getProperty("user.dir").indexOf(REPLACEMENT) >= 0) {
+            throw new UndecodableException("The name of the working directory");
         }
         return path;
     }
@@ -46,12 +45,5 @@ public final class FileNames {
             throw new UndecodableException("The text " + argument);
         }
         return argument;
-    }
-
-    /** Empty if Java has decoded the name of the working directory. */
-    public static Optional<UndecodableException> workingDirectoryFault() {
-        return System.getProperty("user.dir").indexOf(REPLACEMENT) >= 0
-                ? Optional.of(new UndecodableException("The name of the working directory"))
-                : Optional.empty();
     }
 }

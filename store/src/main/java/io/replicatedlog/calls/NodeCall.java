@@ -2,7 +2,6 @@ package io.replicatedlog.calls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +41,6 @@ public final class NodeCall implements AutoCloseable {
         connection = (HttpURLConnection) URI.create(uri.toASCIIString()).toURL().openConnection();
         connection.setConnectTimeout(millis(connectTimeout));
         connection.setReadTimeout(millis(readTimeout));
-        connection.setRequestProperty("Accept", "*/*"); // Java 17 would ask for HTML
         token.ifPresent(sent -> connection.setRequestProperty("Authorization", "Bearer " + sent));
         if (connection instanceof HttpsURLConnection secure) {
             tls.ifPresent(context -> secure.setSSLSocketFactory(context.getSocketFactory()));
@@ -85,12 +83,7 @@ public final class NodeCall implements AutoCloseable {
             }
         }
         int status = connection.getResponseCode();
-        byte[] answer = bytes();
-        // Java 17 does not report a body that ends before its Content-Length.
-        if (answer.length < Math.min(connection.getContentLengthLong(), MAX_TEXT_BYTES)) {
-            throw new EOFException("the connection was closed inside the answer");
-        }
-        return new Response(status, new String(answer, UTF_8));
+        return new Response(status, text());
     }
 
     /** Returns the body of the answer, also of an error. */
@@ -116,12 +109,8 @@ public final class NodeCall implements AutoCloseable {
 
     /** Reads the body of the answer, up to 1 MiB. */
     public String text() throws IOException {
-        return new String(bytes(), UTF_8);
-    }
-
-    private byte[] bytes() throws IOException {
         try (InputStream body = body()) {
-            return body.readNBytes(MAX_TEXT_BYTES);
+            return new String(body.readNBytes(MAX_TEXT_BYTES), UTF_8);
         }
     }
 

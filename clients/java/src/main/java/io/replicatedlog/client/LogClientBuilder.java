@@ -3,7 +3,6 @@ package io.replicatedlog.client;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.client.consumer.ConsumerInstances;
-import io.replicatedlog.client.internal.http.ClosableHttpClient;
 import io.replicatedlog.client.internal.http.HttpTransport;
 import io.replicatedlog.client.internal.http.NodeUrls;
 import io.replicatedlog.client.internal.http.Nodes;
@@ -221,7 +220,7 @@ public final class LogClientBuilder {
         if (sslContext != null) {
             http.sslContext(sslContext);
         }
-        HttpTransport transport = new HttpTransport(() -> ClosableHttpClient.build(http), nodes, token);
+        HttpTransport transport = new HttpTransport(http::build, nodes, token);
         SystemTime time = new SystemTime(own);
         Executor application = executor != null ? executor : own; // not a field: the builder may be used again
         Supplier<Completions> completions = () -> new Completions(new Callbacks(application, own), own, time);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
-import io.replicatedlog.client.internal.http.ClosableHttpClient;
 import io.replicatedlog.client.internal.http.HttpTransport;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import java.io.IOException;
@@ -170,8 +169,7 @@ class LogClientAppendTest {
             beforeAnswer.complete(parts.get());
             HttpNode.send(exchange, 200, "{}");
         });
-        HttpTransport transport =
-                new HttpTransport(() -> ClosableHttpClient.build(HttpClient.newBuilder()), List.of(node.url()), null);
+        HttpTransport transport = new HttpTransport(HttpClient::newHttpClient, List.of(node.url()), null);
         OptionalLong none = OptionalLong.empty();
 
         transport

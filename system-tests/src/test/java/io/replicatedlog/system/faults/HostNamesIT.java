@@ -2,23 +2,19 @@ package io.replicatedlog.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.ChannelUse;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.OtherJava;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three nodes with TLS and tokens that call each other by host name. Their certificates contain no IP address. Each name leads to
- * a relay, so that a test can move a node or end its connections. The second node runs on another version of Java.
+ * a relay, so that a test can move a node or end its connections.
  */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @Alone
@@ -45,15 +41,9 @@ class HostNamesIT {
 
     @BeforeEach
     void prepare() throws IOException, GeneralSecurityException {
-        Optional<Path> otherJava = OtherJava.home();
-        assumeTrue(otherJava.isPresent(), "No other Java is under /usr/lib/jvm; set OTHER_JAVA_HOME to Java 25");
         cluster = new SecuredCluster("host-names", Map.of(), HOSTS);
         dns = new NameServer(cluster.stores.directory());
         cluster.members.forEach(member -> member.node().configure(dns.environment()));
-        cluster.members
-                .get(1)
-                .node()
-                .configure(Map.of("JAVA_HOME", otherJava.get().toString()));
         moveNodesTo("127.0.0.20");
     }
 

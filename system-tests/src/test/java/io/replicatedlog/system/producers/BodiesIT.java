@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
@@ -13,7 +12,6 @@ import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.OtherJava;
 import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.RawHttp;
 import io.replicatedlog.system.fixture.SharedCluster;
@@ -29,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,8 +39,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * Every route with a body gives the same answer and the same entries, however the body is compressed and cut into packets. One
- * more node runs on the newest Java under {@code /usr/lib/jvm}, or on that of {@code OTHER_JAVA_HOME}. It also sends its own
- * log lines with OTLP, and rejects invalid events by its setting.
+ * more node sends its own log lines with OTLP, and rejects invalid events by its setting.
  */
 @Gate
 class BodiesIT extends SharedCluster.HealedBeforeEach {
@@ -111,17 +107,14 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/internal/read-index",
             "/api/test/clean");
 
-    private static Optional<Path> otherJava;
     private static LibertyNode other;
 
     @BeforeAll
     static void startOtherNode() throws IOException {
-        otherJava = OtherJava.home();
         other = LibertyCluster.node(
                 "bodies",
                 "other",
                 Map.of(
-                        "JAVA_HOME", otherJava.map(Path::toString).orElse(System.getProperty("java.home")),
                         "REPLICATEDLOG_TESTING_API_ENABLED", "true",
                         "REPLICATEDLOG_INGEST_INVALID", "refuse",
                         "TELEMETRY", "on",
@@ -157,15 +150,6 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
         assertEveryCut(route, cluster.secondary(1));
     }
 
-    @ParameterizedTest
-    @FieldSource("ROUTES")
-    void shouldReadTheWholeBodyOnAnotherJava(Route route) throws IOException {
-        assumeTrue(otherJava.isPresent(), "No other Java is under /usr/lib/jvm; set OTHER_JAVA_HOME to Java 25");
-        assertThat(other.log()).contains("version " + OtherJava.version(otherJava.orElseThrow()));
-
-        assertEveryCut(route, other);
-    }
-
     @Test
     void shouldStoreTheLogLinesOfOpenLiberty() {
         await().atMost(Duration.ofSeconds(60))
@@ -186,7 +170,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
     }
 
     private static void assertEveryCut(Route route, LibertyNode node) throws IOException {
-        LogClient reader = (node == other ? other : cluster.primary()).client();
+        LogClient reader = cluster.primary().client();
         byte[] body = route.body();
         int inCharacter = new String(body, ISO_8859_1).indexOf('\u00c3') + 1;
         int afterLine = new String(body, ISO_8859_1).indexOf('\n') + 1;

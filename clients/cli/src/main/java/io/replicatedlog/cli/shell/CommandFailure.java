@@ -38,7 +38,7 @@ public final class CommandFailure extends RuntimeException {
                         || lacksValidToken(failure.getCause()));
     }
 
-    static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+    private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
         return failure != null && (type.isInstance(failure) || hasCause(failure.getCause(), type));
     }
 

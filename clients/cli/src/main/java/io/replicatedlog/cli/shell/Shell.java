@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.backup.Archives;
 import io.replicatedlog.backup.Backups;
-import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.backup.ProgressLines;
 import io.replicatedlog.backup.Target;
 import io.replicatedlog.cli.audit.Words;
@@ -153,11 +152,6 @@ public record Shell(
     public String explain(Throwable failure) {
         if (CommandFailure.unwrap(failure) instanceof Lines.WriteFailure unwritten) {
             return "Cannot write the output: " + unwritten.getMessage() + "; " + ending.progress();
-        }
-        // In such a directory, Java 17 cannot initialize the classes of its HTTP client.
-        if (CommandFailure.hasCause(failure, LinkageError.class)
-                && FileNames.workingDirectoryFault().isPresent()) {
-            return FileNames.workingDirectoryFault().orElseThrow().getMessage();
         }
         Optional<String> proxy = PROXY_VARIABLES.stream()
                 .filter(name ->

@@ -31,19 +31,19 @@ public final class HttpTransport implements Transport {
     private static final String LOG_ID = "Log-Id";
     private static final String LAST_ENTRY = "Log-Last-Entry";
 
-    private final Supplier<ClosableHttpClient> clients;
+    private final Supplier<HttpClient> clients;
     private final List<String> nodes;
     private final Supplier<String> token;
     private volatile boolean isClosed;
 
     /** Replaced under the monitor. */
-    private volatile ClosableHttpClient client;
+    private volatile HttpClient client;
 
     /**
      * @param nodes the URLs of the nodes, without a slash at the end
      * @param token supplies the bearer token for each request; {@code null} for no token
      */
-    public HttpTransport(Supplier<ClosableHttpClient> clients, List<String> nodes, Supplier<String> token) {
+    public HttpTransport(Supplier<HttpClient> clients, List<String> nodes, Supplier<String> token) {
         this.clients = clients;
         this.client = clients.get();
         this.nodes = nodes;
@@ -53,18 +53,19 @@ public final class HttpTransport implements Transport {
     /** Ends all connections. Later requests fail. */
     public synchronized void close() {
         isClosed = true;
-        client.close();
+        client.shutdownNow();
     }
 
+    /** A client of the JDK ends for good if its thread meets an error, such as a full heap. */
     private HttpClient http() {
-        if (client.isDead()) {
+        if (client.isTerminated()) {
             replaceDead();
         }
-        return client.http();
+        return client;
     }
 
     private synchronized void replaceDead() {
-        if (client.isDead() && !isClosed) {
+        if (client.isTerminated() && !isClosed) {
             client = clients.get();
             LOG.warning("The thread of the HTTP client has ended, probably for lack of memory; started a new one");
         }
