@@ -27,7 +27,7 @@ class PortsTest {
         try (LogLines lines = new LogLines(Ports.class);
                 Socket connection = new Socket()) {
             connection.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            check = CompletableFuture.runAsync(() -> check(connection.getLocalPort()));
+            check = CompletableFuture.runAsync(() -> check(connection.getLocalPort()), Thread.ofPlatform()::start);
             await().until(() -> !lines.all().isEmpty());
             assertThat(check).isNotDone();
         }

@@ -196,13 +196,15 @@ class BodyReaderTest {
                 new BodyReader(4_000_000, new HeapBudget(12_000_000), ProblemType.OVERLOADED, 2, 60_000, now::get);
 
         CompletableFuture<byte[]> second = patient.read(new ByteArrayInputStream(json), first -> {
-            CompletableFuture<byte[]> waiting = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return patient.read(new ByteArrayInputStream(json), UNCHANGED);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            CompletableFuture<byte[]> waiting = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return patient.read(new ByteArrayInputStream(json), UNCHANGED);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    Thread.ofPlatform()::start);
             assertThatThrownBy(() -> waiting.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
             return waiting;
         });

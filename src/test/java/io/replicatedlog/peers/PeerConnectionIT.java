@@ -76,8 +76,8 @@ class PeerConnectionIT {
     void shouldAbortAWriteToAPeerThatDoesNotRead() throws Exception {
         try (ServerSocket peer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 PeerConnection connection = new PeerConnection(url(peer), TIMEOUT_MS, OPEN)) {
-            CompletableFuture<CompletionStage<Acknowledgement>> call =
-                    CompletableFuture.supplyAsync(() -> connection.replicate(batch(LARGE_BYTES)));
+            CompletableFuture<CompletionStage<Acknowledgement>> call = CompletableFuture.supplyAsync(
+                    () -> connection.replicate(batch(LARGE_BYTES)), Thread.ofPlatform()::start);
             try (Socket silent = peer.accept()) {
                 assertTrue(silent.isConnected());
                 // no time-out ends this call; abort() must
@@ -112,7 +112,7 @@ class PeerConnectionIT {
                 PeerConnection connection = new PeerConnection(url(peer), 10_000, OPEN)) {
             for (int dropped : new int[] {0, 1}) { // the first call loads classes, which outlasts the time for repeats
                 CompletableFuture<CompletionStage<ReadIndex>> call =
-                        CompletableFuture.supplyAsync(connection::readIndex);
+                        CompletableFuture.supplyAsync(connection::readIndex, Thread.ofPlatform()::start);
                 for (int i = 0; i < dropped; i++) {
                     accept(peer).close();
                 }
@@ -126,8 +126,8 @@ class PeerConnectionIT {
             }
 
             // The same failure ends a call without the annotation.
-            CompletableFuture<?> once =
-                    CompletableFuture.supplyAsync(() -> connection.startElection(new Handover(EPOCH, false)));
+            CompletableFuture<?> once = CompletableFuture.supplyAsync(
+                    () -> connection.startElection(new Handover(EPOCH, false)), Thread.ofPlatform()::start);
             accept(peer).close();
             assertThrows(ExecutionException.class, () -> once.get(5, TimeUnit.SECONDS));
         }
@@ -138,7 +138,8 @@ class PeerConnectionIT {
     void shouldFailALateCallByItsTimeoutAnnotation() throws Exception {
         try (ServerSocket peer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 PeerConnection connection = new PeerConnection(url(peer), 50_000, OPEN)) {
-            CompletableFuture<?> call = CompletableFuture.supplyAsync(connection::readIndex);
+            CompletableFuture<?> call =
+                    CompletableFuture.supplyAsync(connection::readIndex, Thread.ofPlatform()::start);
 
             answer(peer, 3_000);
 
@@ -177,7 +178,7 @@ class PeerConnectionIT {
                 PeerConnection connection =
                         new PeerConnection(URI.create("https://127.0.0.1:" + peer.getLocalPort()), TIMEOUT_MS, OPEN)) {
             CompletableFuture<CompletionStage<Acknowledgement>> call =
-                    CompletableFuture.supplyAsync(() -> connection.replicate(batch(100)));
+                    CompletableFuture.supplyAsync(() -> connection.replicate(batch(100)), Thread.ofPlatform()::start);
             try (Socket called = peer.accept()) {
                 assertEquals(TLS_HANDSHAKE, called.getInputStream().read());
             }

@@ -201,6 +201,9 @@ public final class CodeRules {
         if (owner == Files.class || owner == HttpRequest.BodyPublishers.class) { // UTF-8 by default
             return false;
         }
+        if (owner == Charset.class) { // the overload of forName takes a fallback
+            return false;
+        }
         if (owner == String.class && called.getName().equals("formatted")) { // has no such overload
             return true;
         }

@@ -30,7 +30,7 @@ class BatchDelayTest {
     void shouldNotWait(String what, String before, int requests, int entries) {
         Stream.of(before.split(" ")).forEach(count -> step(delay, Integer.parseInt(count), 1_000));
 
-        assertThat(CompletableFuture.runAsync(() -> step(delay, requests, entries)))
+        assertThat(CompletableFuture.runAsync(() -> step(delay, requests, entries), Thread.ofPlatform()::start))
                 .succeedsWithin(10, SECONDS);
     }
 
@@ -64,13 +64,15 @@ class BatchDelayTest {
         BatchDelay busy = new BatchDelay(MINUTES.toNanos(1), () -> true);
         step(busy, 1, 1);
 
-        assertThat(CompletableFuture.runAsync(() -> step(busy, 1, 1))).succeedsWithin(10, SECONDS);
+        assertThat(CompletableFuture.runAsync(() -> step(busy, 1, 1), Thread.ofPlatform()::start))
+                .succeedsWithin(10, SECONDS);
     }
 
     @Test
     void shouldEndItsWaitWithTheLastExpectedRequest() {
         step(delay, 50, 50);
-        CompletableFuture<Void> waited = CompletableFuture.runAsync(() -> step(delay, 49, 49));
+        CompletableFuture<Void> waited =
+                CompletableFuture.runAsync(() -> step(delay, 49, 49), Thread.ofPlatform()::start);
         await().during(Duration.ofMillis(100)).until(() -> !waited.isDone());
 
         delay.appended();

@@ -213,10 +213,10 @@ class ReplicaDurabilityTest extends ReplicaFixture {
     /** Runs the assertions on another thread, because a call that waits for the disk would never return. */
     private void whileForcing(Supplier<Long> call, long answer, Runnable assertions) throws Exception {
         disk.holdForces();
-        CompletableFuture<Long> running = CompletableFuture.supplyAsync(call);
+        CompletableFuture<Long> running = CompletableFuture.supplyAsync(call, Thread.ofPlatform()::start);
         try {
             await().until(disk::isForceHeld);
-            CompletableFuture.runAsync(assertions).get(20, SECONDS);
+            CompletableFuture.runAsync(assertions, Thread.ofPlatform()::start).get(20, SECONDS);
             assertThat(running).isNotDone();
         } finally {
             disk.releaseForces();

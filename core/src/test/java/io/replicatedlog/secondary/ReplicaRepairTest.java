@@ -190,8 +190,8 @@ class ReplicaRepairTest extends ReplicaFixture {
         first.answered = () -> await(both);
         second.answered = () -> await(both);
 
-        CompletableFuture<Void> repair = CompletableFuture.runAsync(first::repair);
-        CompletableFuture<Void> otherRepair = CompletableFuture.runAsync(second::repair);
+        CompletableFuture<Void> repair = CompletableFuture.runAsync(first::repair, Thread.ofPlatform()::start);
+        CompletableFuture<Void> otherRepair = CompletableFuture.runAsync(second::repair, Thread.ofPlatform()::start);
 
         assertThat(repair).succeedsWithin(30, SECONDS);
         assertThat(otherRepair).succeedsWithin(30, SECONDS);

@@ -86,7 +86,7 @@ class StorageTest {
         Storage storage = start();
         append(storage.log(), 1, "a");
         disk.holdForces();
-        CompletableFuture<Long> force = CompletableFuture.supplyAsync(storage.log()::force);
+        CompletableFuture<Long> force = CompletableFuture.supplyAsync(storage.log()::force, Thread.ofPlatform()::start);
         await().until(disk::isForceHeld);
 
         time.advance(DISK_TIMEOUT_MS);

@@ -248,10 +248,11 @@ class IdentityFileTest {
         IdentityFile file = IdentityFile.open(disk, true, NODE);
         file.update(before -> OLD);
         disk.holdForces();
-        CompletableFuture<Identity> change = CompletableFuture.supplyAsync(() -> file.update(before -> NEW));
+        CompletableFuture<Identity> change =
+                CompletableFuture.supplyAsync(() -> file.update(before -> NEW), Thread.ofPlatform()::start);
         await().until(disk::isForceHeld);
 
-        assertThat(CompletableFuture.supplyAsync(file::load))
+        assertThat(CompletableFuture.supplyAsync(file::load, Thread.ofPlatform()::start))
                 .succeedsWithin(30, SECONDS)
                 .isEqualTo(OLD);
         assertThat(change).isNotDone();

@@ -773,8 +773,8 @@ class AuditTest {
         log.start = 1;
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        CompletableFuture<Integer> follower =
-                CompletableFuture.supplyAsync(() -> run(SEAL + " --follow --accept-gap --timeout 3", out, err));
+        CompletableFuture<Integer> follower = CompletableFuture.supplyAsync(
+                () -> run(SEAL + " --follow --accept-gap --timeout 3", out, err), Thread.ofPlatform()::start);
         await().atMost(PATIENCE).until(() -> out.toString(UTF_8).contains("19 in all"));
 
         log.hasMajority = false;

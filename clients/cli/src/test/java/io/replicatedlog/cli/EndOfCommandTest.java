@@ -788,7 +788,8 @@ class EndOfCommandTest {
         box.succeed("restore " + Sandbox.BACKUP + " @data");
         assertThat(new ProcessBuilder("mkfifo", folder + "/pipe").start().waitFor())
                 .isZero();
-        CompletableFuture<String> checked = CompletableFuture.supplyAsync(() -> box.succeed("check @pipe"));
+        CompletableFuture<String> checked =
+                CompletableFuture.supplyAsync(() -> box.succeed("check @pipe"), Thread.ofPlatform()::start);
 
         Result result = box.run(line, oneLine());
 

@@ -86,7 +86,8 @@ class SegmentedLogHungDiskTest {
     @Test
     void shouldReadAndAppendWhileATruncationWaitsForAForce() {
         CompletableFuture<Long> force = hang(() -> log.force());
-        CompletableFuture<Void> truncation = CompletableFuture.runAsync(() -> log.truncate(1));
+        CompletableFuture<Void> truncation =
+                CompletableFuture.runAsync(() -> log.truncate(1), Thread.ofPlatform()::start);
 
         assertThat(append(log, 2, "c")).isEqualTo(2);
         assertReadable(3, 2);
@@ -169,7 +170,7 @@ class SegmentedLogHungDiskTest {
 
     private CompletableFuture<Long> hang(Supplier<Long> forcing) {
         disk.holdForces();
-        CompletableFuture<Long> hung = CompletableFuture.supplyAsync(forcing);
+        CompletableFuture<Long> hung = CompletableFuture.supplyAsync(forcing, Thread.ofPlatform()::start);
         await().atMost(10, TimeUnit.SECONDS).until(disk::isForceHeld);
         return hung;
     }

@@ -120,7 +120,7 @@ class SegmentedLogSmallDiskTest {
         Records other = log.read(last, 1, 1);
         disk.reserve(disk.usableBytes() - 2 * RESERVE + 1);
         disk.holdForces();
-        CompletableFuture<Void> trim = CompletableFuture.runAsync(() -> log.trim(last - 1));
+        CompletableFuture<Void> trim = CompletableFuture.runAsync(() -> log.trim(last - 1), Thread.ofPlatform()::start);
         await().until(disk::isForceHeld);
         disk.flip(Segment.name(last), 8 * 500);
         log.verify(read -> {});

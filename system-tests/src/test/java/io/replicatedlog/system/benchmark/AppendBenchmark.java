@@ -109,8 +109,10 @@ class AppendBenchmark {
             cluster.awaitHealth(cluster.secondary(2), "UNHEALTHY");
             String url = cluster.primary().url();
             Wrk.Result alone = Wrk.append(url, 64, SECONDS_EACH, 100, 2);
-            CompletableFuture<Wrk.Result> blocked = CompletableFuture.supplyAsync(() ->
-                    Wrk.post(url + "/api/v1/append", BLOCKED, 5 * SECONDS_EACH, LogClient.body("x".repeat(100), 3)));
+            CompletableFuture<Wrk.Result> blocked = CompletableFuture.supplyAsync(
+                    () -> Wrk.post(
+                            url + "/api/v1/append", BLOCKED, 5 * SECONDS_EACH, LogClient.body("x".repeat(100), 3)),
+                    Thread.ofPlatform()::start);
             await().atMost(Duration.ofSeconds(3L * SECONDS_EACH))
                     .until(() -> cluster.primary().client().cluster().getInt("waitingAppends") >= BLOCKED);
             Wrk.Result beside = Wrk.append(url, 64, SECONDS_EACH, 100, 2);

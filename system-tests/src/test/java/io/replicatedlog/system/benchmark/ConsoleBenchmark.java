@@ -37,11 +37,12 @@ class ConsoleBenchmark {
                     .map(member -> member.node().log().length())
                     .toList();
             AtomicBoolean isOver = new AtomicBoolean();
-            CompletableFuture<long[]> appends =
-                    CompletableFuture.supplyAsync(() -> LongStream.generate(() -> append(primary))
+            CompletableFuture<long[]> appends = CompletableFuture.supplyAsync(
+                    () -> LongStream.generate(() -> append(primary))
                             .takeWhile(any -> !isOver.get())
                             .sorted()
-                            .toArray());
+                            .toArray(),
+                    Thread.ofPlatform()::start);
             ChromeDriver browser = Browser.start();
             try {
                 browser.executeCdpCommand("Network.enable", Map.of());

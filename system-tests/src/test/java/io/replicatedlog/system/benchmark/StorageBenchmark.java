@@ -119,7 +119,8 @@ class StorageBenchmark {
                 appendMany(cluster, bulk, 1);
             }
             double bulkRate = (end(cluster) - before) / secondsSince(bulkStartedAt);
-            CompletableFuture<Wrk.Result> load = CompletableFuture.supplyAsync(() -> append(cluster, SECONDS));
+            CompletableFuture<Wrk.Result> load =
+                    CompletableFuture.supplyAsync(() -> append(cluster, SECONDS), Thread.ofPlatform()::start);
             long held = acknowledged(cluster);
             cluster.secondary(2).thaw();
             awaitAcknowledged(cluster, held + 1);

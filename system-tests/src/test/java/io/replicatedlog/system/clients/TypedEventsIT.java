@@ -210,7 +210,7 @@ class TypedEventsIT {
     @Test
     void shouldEndAtAnInterruptAndKeepIt() {
         isCutOff.set(true);
-        CompletableFuture.runAsync(() -> soon().until(() -> refusedRequests.get() > 0))
+        CompletableFuture.runAsync(() -> soon().until(() -> refusedRequests.get() > 0), Thread.ofPlatform()::start)
                 .thenRun(Thread.currentThread()::interrupt);
 
         assertThatThrownBy(() -> orders.append("order-1", new Shipped())).isInstanceOf(OutcomeUnknownException.class);

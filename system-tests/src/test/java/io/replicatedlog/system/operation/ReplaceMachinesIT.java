@@ -94,7 +94,7 @@ class ReplaceMachinesIT {
 
         Appending(List<LibertyNode> members) {
             this.members = members;
-            this.done = CompletableFuture.supplyAsync(this::run);
+            this.done = CompletableFuture.supplyAsync(this::run, Thread.ofPlatform()::start);
         }
 
         private int run() {

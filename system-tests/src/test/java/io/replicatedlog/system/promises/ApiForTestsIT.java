@@ -59,8 +59,10 @@ class ApiForTestsIT extends SharedCluster.HealedBeforeEach {
         LibertyNode blocked = cluster.secondary(2);
         long end = blocked.client().end();
         block(blocked, true);
-        CompletableFuture<Answer> hanging = CompletableFuture.supplyAsync(() -> blocked.client()
-                .post("/api/v1/internal/replicate", "{\"order\":" + (end + 1_000) + ",\"message\":\"far\"}"));
+        CompletableFuture<Answer> hanging = CompletableFuture.supplyAsync(
+                () -> blocked.client()
+                        .post("/api/v1/internal/replicate", "{\"order\":" + (end + 1_000) + ",\"message\":\"far\"}"),
+                Thread.ofPlatform()::start);
         assertThat(hanging).failsWithin(Duration.ofSeconds(2));
 
         block(blocked, false);

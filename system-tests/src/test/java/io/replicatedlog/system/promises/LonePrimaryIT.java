@@ -196,7 +196,8 @@ class LonePrimaryIT {
     void shouldLimitWaitingAppendsAndFreeTheirPlaces() {
         // The appends' own deadline frees their places again.
         List<CompletableFuture<Answer>> waiting = IntStream.range(0, MAX_WAITING)
-                .mapToObj(i -> CompletableFuture.supplyAsync(() -> primary.append("waiting " + i, 2, 3_000)))
+                .mapToObj(i -> CompletableFuture.supplyAsync(
+                        () -> primary.append("waiting " + i, 2, 3_000), Thread.ofPlatform()::start))
                 .toList();
         await().until(() -> primary.cluster().getInt("waitingAppends") == MAX_WAITING);
         long end = primary.end();

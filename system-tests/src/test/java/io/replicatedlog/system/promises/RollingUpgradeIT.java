@@ -158,11 +158,13 @@ class RollingUpgradeIT {
                 messages.add(message);
             };
             append.run();
-            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-                do {
-                    append.run();
-                } while (!isOver.get());
-            });
+            CompletableFuture<Void> load = CompletableFuture.runAsync(
+                    () -> {
+                        do {
+                            append.run();
+                        } while (!isOver.get());
+                    },
+                    Thread.ofPlatform()::start);
             try {
                 upgrade(old);
                 awaitEitherAsPrimary(old, updated);

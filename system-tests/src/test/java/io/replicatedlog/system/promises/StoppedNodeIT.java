@@ -63,7 +63,8 @@ class StoppedNodeIT {
     @Order(1)
     void shouldAnswerEveryClientOfAStoppingNode() {
         List<CompletableFuture<Answer>> refusals = IntStream.range(0, 3)
-                .mapToObj(client -> CompletableFuture.supplyAsync(() -> appendUntilRefused("client " + client)))
+                .mapToObj(client -> CompletableFuture.supplyAsync(
+                        () -> appendUntilRefused("client " + client), Thread.ofPlatform()::start))
                 .toList();
         LogClient patient = new LogClient(stopped.url(), LIMIT);
         CompletableFuture<Answer> reader = patient.sendAsync(

@@ -386,7 +386,7 @@ class RightsIT {
         assertThat(waiting).succeedsWithin(Duration.ofSeconds(20)).matches(answer -> answer.status() == 401);
         ByteArrayOutputStream received = new ByteArrayOutputStream();
         assertThat(CompletableFuture.supplyAsync(
-                        () -> catchThrowable(() -> events.body().transferTo(received))))
+                        () -> catchThrowable(() -> events.body().transferTo(received)), Thread.ofPlatform()::start))
                 .succeedsWithin(Duration.ofSeconds(20))
                 .isInstanceOf(IOException.class);
         assertThat(received.toString(UTF_8)).doesNotContain("secret");

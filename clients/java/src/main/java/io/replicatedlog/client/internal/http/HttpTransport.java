@@ -172,8 +172,7 @@ public final class HttpTransport implements Transport {
 
     /**
      * A request and its answer. The thread that has read the answer completes this future. The JDK completes its own
-     * future on the common pool, where a task of any other code in the process may block. With two processors it even starts a
-     * thread for that. So this class completes that future first.
+     * future on the common pool, where a task of any other code in the process may block. So this class completes that future first.
      */
     private final class Exchange extends CompletableFuture<Reply> {
 
