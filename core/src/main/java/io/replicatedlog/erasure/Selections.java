@@ -151,7 +151,7 @@ record Selections(Log log, NamedStreams streams) {
             }
             some = some.size() < COUNTED_AT_ONCE
                     ? List.of()
-                    : streams.list(start, some.get(some.size() - 1).name(), COUNTED_AT_ONCE);
+                    : streams.list(start, some.getLast().name(), COUNTED_AT_ONCE);
         }
         return new Count(messages, names, true);
     }

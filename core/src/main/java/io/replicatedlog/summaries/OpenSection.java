@@ -24,7 +24,7 @@ record OpenSection(List<Block> blocks, long trimmedTo) implements Section {
 
     @Override
     public long end() {
-        return blocks.get(blocks.size() - 1).end();
+        return blocks.getLast().end();
     }
 
     @Override

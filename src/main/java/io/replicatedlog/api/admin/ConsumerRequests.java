@@ -62,9 +62,7 @@ class ConsumerRequests {
                     .add(
                             "consumers",
                             ConsumerDocuments.array(all, one -> ConsumerDocuments.of(one.shownTo(reads(rights)))));
-            return page.hasMore()
-                    ? json.add("next", all.get(all.size() - 1).name().text())
-                    : json;
+            return page.hasMore() ? json.add("next", all.getLast().name().text()) : json;
         });
     }
 

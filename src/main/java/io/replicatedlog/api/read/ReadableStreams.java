@@ -18,7 +18,7 @@ record ReadableStreams(Index index, Rights rights) {
         List<StreamSummary> found = new ArrayList<>();
         for (StreamPattern pattern : rights.readablePatterns()) {
             String start = pattern.start();
-            String last = found.isEmpty() ? after : found.get(found.size() - 1).name();
+            String last = found.isEmpty() ? after : found.getLast().name();
             if (found.size() == most) {
                 break;
             } else if (pattern.isPrefix() && (start.startsWith(prefix) || prefix.startsWith(start))) {

@@ -115,7 +115,7 @@ public class StreamsResource {
         List<StreamDocument> streams = found.stream()
                 .map(one -> new StreamDocument(one.name(), one.first(), one.last()))
                 .toList();
-        String last = streams.isEmpty() ? null : streams.get(streams.size() - 1).name();
+        String last = streams.isEmpty() ? null : streams.getLast().name();
         return Response.ok(new ListDocument(streams, last), MediaType.APPLICATION_JSON_TYPE)
                 .build();
     }

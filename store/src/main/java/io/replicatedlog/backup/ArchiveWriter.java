@@ -139,7 +139,7 @@ final class ArchiveWriter implements Closeable {
             start = archive.parts().get(i + 1).from();
             if (start > 0) {
                 markers.add(new Gap(archive.log(), 0, start));
-                accept(markers.get(markers.size() - 1));
+                accept(markers.getLast());
             }
             Path part = archive.parts().get(i).file();
             Files.deleteIfExists(Summary.listOf(part));

@@ -86,7 +86,7 @@ public record Archives(Backups reports) {
         List<String> faults = archive.check(reports.progress("Checking")::accept);
         if (!faults.isEmpty()) {
             faults.subList(0, faults.size() - 1).forEach(reports.notes());
-            throw new ArchiveException(faults.get(faults.size() - 1));
+            throw new ArchiveException(faults.getLast());
         }
         archive.requireParts(0, reports.notes());
         describe(archive, directory);

@@ -64,7 +64,7 @@ public final class Records implements Iterable<Entry> {
             if (RecordFormat.epoch(records, position) < epoch) {
                 throw new CorruptRecordException("the epoch decreases at offset " + expected);
             }
-            int before = positions.isEmpty() ? -1 : positions.get(positions.size() - 1);
+            int before = positions.isEmpty() ? -1 : positions.getLast();
             checkGroup(records, before, position);
             epoch = RecordFormat.epoch(records, position);
             positions.add(position);

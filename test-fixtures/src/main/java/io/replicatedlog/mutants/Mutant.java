@@ -73,7 +73,7 @@ public record Mutant(
             } else if (line.equals("@@")) {
                 ofFile.add(new ArrayList<>());
             } else {
-                ofFile.get(ofFile.size() - 1).add(line);
+                ofFile.getLast().add(line);
             }
         }
         int hint = kind.length > 1 ? Integer.parseInt(kind[1]) : 0;

@@ -84,7 +84,7 @@ public record RecordedData(Release release) {
     /** The offset behind the last entry of the log. */
     public long end() throws IOException {
         List<String> entries = entries(ALONE);
-        return Long.parseLong(entries.get(entries.size() - 1).split(" ")[0]) + 1;
+        return Long.parseLong(entries.getLast().split(" ")[0]) + 1;
     }
 
     /** The lines of a node's identity file. */

@@ -51,7 +51,7 @@ final class ListStreams implements Callable<Integer> {
                 if (page.isEmpty()) {
                     return 0;
                 }
-                page = page(log, page.get(page.size() - 1).name());
+                page = page(log, page.getLast().name());
             }
         }
     }

@@ -105,7 +105,7 @@ final class MessageBatch {
 
     private void add(Message message) {
         String stream = message.stream();
-        boolean continuesLine = !messages.isEmpty() && stream.equals(messages.get(messages.size() - 1).stream());
+        boolean continuesLine = !messages.isEmpty() && stream.equals(messages.getLast().stream());
         messages.add(message);
         messageBytes += message.json().length;
         streamBytes += stream.isEmpty() ? 0 : STREAM_BYTES + stream.length();

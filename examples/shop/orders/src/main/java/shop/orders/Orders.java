@@ -38,7 +38,7 @@ public class Orders {
     }
 
     private static boolean isBilled(List<Event> past) {
-        return !past.isEmpty() && "billed".equals(past.get(past.size() - 1).type());
+        return !past.isEmpty() && "billed".equals(past.getLast().type());
     }
 
     List<Event> history(String id) {

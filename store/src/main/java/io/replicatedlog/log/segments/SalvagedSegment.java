@@ -51,7 +51,7 @@ final class SalvagedSegment {
         }
 
         Place end() {
-            return borders.get(borders.size() - 1);
+            return borders.getLast();
         }
 
         int bytes() {
@@ -210,7 +210,7 @@ final class SalvagedSegment {
         for (int bytes = intactBytes(end); bytes > 0; bytes = intactBytes(end)) {
             lastEpoch = records.epoch(end.position());
             firstEpoch = end.equals(start) ? lastEpoch : firstEpoch;
-            if (end.position() - borders.get(borders.size() - 1).position() >= PIECE_BYTES) {
+            if (end.position() - borders.getLast().position() >= PIECE_BYTES) {
                 borders.add(end);
             }
             isKnown |= isInIndex(end);

@@ -45,7 +45,7 @@ final class SegmentWatch {
                 return true;
             }
         }
-        return !all.isEmpty() && fault(all.get(all.size() - 1)).isPresent();
+        return !all.isEmpty() && fault(all.getLast()).isPresent();
     }
 
     /** @throws IOException if a file of a log without a failure was changed */

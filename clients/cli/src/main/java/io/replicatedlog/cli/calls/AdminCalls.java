@@ -194,7 +194,7 @@ public final class AdminCalls {
         shell.ending().reached(UNKNOWN_OUTCOME);
         while (true) {
             List<Answer> answers = round(method, path, body);
-            Answer last = answers.get(answers.size() - 1);
+            Answer last = answers.getLast();
             if (last.isSuccess() ? isDone.test(last.body()) : !last.isTemporary()) {
                 return last;
             }

@@ -279,7 +279,7 @@ public final class Relay implements Work {
                     .orElseThrow();
             passGap(state, last.offset() + 1, "An erasure has taken");
         } else {
-            mark(state, readable.get(readable.size() - 1).bookmark(), rowsOf(readable, state));
+            mark(state, readable.getLast().bookmark(), rowsOf(readable, state));
         }
         return false;
     }
