@@ -67,7 +67,6 @@
     <micrometer.version>1.18.1</micrometer.version>
     <h2.version>2.6.260</h2.version>
     <uplot.version>1.6.30</uplot.version>
-    <!-- That of the runtime, which wins where telemetry is on. -->
     <!-- The server provides this API at run time, so its version follows liberty.version. -->
     <opentelemetry.version>1.48.0</opentelemetry.version>
 

@@ -12,6 +12,9 @@ import io.micrometer.tracing.brave.bridge.BraveTracer;
 import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
 import io.micrometer.tracing.otel.bridge.OtelTracer;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.SpanProcessor;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.postgres.messaging.Tracing;
 import java.lang.reflect.Proxy;
@@ -40,7 +43,10 @@ class MicrometerTracingTest {
     @ParameterizedTest
     @ValueSource(strings = {"-00", "-01"})
     void shouldContinueATraceWithOpenTelemetry(String flags) throws Exception {
-        try (SdkTracerProvider spans = SdkTracerProvider.builder().build()) {
+        // Without a processor, the SDK creates no spans.
+        SpanProcessor discarding = SimpleSpanProcessor.create(SpanExporter.composite());
+        try (SdkTracerProvider spans =
+                SdkTracerProvider.builder().addSpanProcessor(discarding).build()) {
             assertContinues(new OtelTracer(spans.get("test"), new OtelCurrentTraceContext(), event -> {}), flags);
         }
     }
