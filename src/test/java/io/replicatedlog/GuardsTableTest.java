@@ -60,6 +60,7 @@ class GuardsTableTest {
                             "KeepingArchiveTest#shouldRememberTheAgeThroughBackupsCopiesAndPrunes",
                             "ArchiveTest#shouldSayTheAgeInWordsAndTheOldestEntryThatStays",
                             "ArchiveTest#shouldPruneWholeOldPartsAndStayValid")),
+            Map.entry("backup", List.of("BackupOptionsTest#shouldRemoveErasedMessagesAfterTwoWeeks", NONE, NONE)),
             Map.entry(
                     "reverted",
                     List.of(
