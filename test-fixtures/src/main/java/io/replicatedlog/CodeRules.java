@@ -58,6 +58,11 @@ public final class CodeRules {
                     "digits, letters or bytes depend on the language or encoding of the machine",
                     access -> access.getTarget() instanceof CodeUnitAccessTarget called && usesDefault(called)));
 
+    /** This constructor can give a thread the system class loader, which does not see the application. */
+    private static final ArchRule THREADS_KEEP_THEIR_CLASS_LOADER = noClasses()
+            .should()
+            .callConstructor(Thread.class, ThreadGroup.class, Runnable.class, String.class, long.class, boolean.class);
+
     private static final ArchRule NAMES_DESCRIBE_CLASSES =
             noClasses().should().haveNameMatching(".*(Manager|Helper|Utils?|Impl)(\\$.*)?");
 
@@ -68,9 +73,13 @@ public final class CodeRules {
         return new ClassFileImporter().withImportOption(new WithoutTests()).importPackages("io.replicatedlog");
     }
 
-    /** No class sleeps, depends on the machine's language, or has a name that says nothing. */
+    /** No class sleeps, drops a thread's class loader, depends on the machine's language, or has a name that says nothing. */
     public static void checkEveryClass(JavaClasses classes) {
-        List.of(NO_THREAD_SLEEPS, TEXT_IS_THE_SAME_IN_EVERY_LANGUAGE, NAMES_DESCRIBE_CLASSES)
+        List.of(
+                        NO_THREAD_SLEEPS,
+                        THREADS_KEEP_THEIR_CLASS_LOADER,
+                        TEXT_IS_THE_SAME_IN_EVERY_LANGUAGE,
+                        NAMES_DESCRIBE_CLASSES)
                 .forEach(rule -> rule.check(classes));
     }
 

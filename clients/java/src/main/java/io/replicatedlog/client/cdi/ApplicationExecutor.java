@@ -1,5 +1,6 @@
 package io.replicatedlog.client.cdi;
 
+import io.replicatedlog.client.internal.threads.ApplicationThreads;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedExecutorService;
@@ -46,13 +47,7 @@ public class ApplicationExecutor implements Executor {
     @PostConstruct
     void open() {
         if (threads == null) {
-            ClassLoader application = Thread.currentThread().getContextClassLoader();
-            inContext = Executors.newCachedThreadPool(task -> {
-                Thread thread = new Thread(null, task, "replicated-log-application", 0, false);
-                thread.setContextClassLoader(application);
-                thread.setDaemon(true);
-                return thread;
-            });
+            inContext = Executors.newCachedThreadPool(new ApplicationThreads("replicated-log-application"));
         } else {
             captureContext();
         }

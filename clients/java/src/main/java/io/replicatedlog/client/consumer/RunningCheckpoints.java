@@ -2,6 +2,7 @@ package io.replicatedlog.client.consumer;
 
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.internal.threads.ApplicationThreads;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,11 +56,8 @@ final class RunningCheckpoints implements CheckpointRules.Reports {
                 store,
                 () -> System.nanoTime() / 1_000_000,
                 this);
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread created = new Thread(null, task, "replicated-log-checkpoints-" + name, 0, false);
-            created.setDaemon(true);
-            return created;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(
+                new ApplicationThreads("replicated-log-checkpoints-" + name));
     }
 
     void start() {

@@ -1,12 +1,14 @@
 package io.replicatedlog.client.service;
 
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.internal.threads.ApplicationThreads;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.logging.Logger;
@@ -42,6 +44,11 @@ public final class ServiceJobs {
                                 "replicatedlog.inbox.*, replicatedlog.outbox.* and replicatedlog.mirror.* need the library replicated-log-postgres"));
     }
 
+    /** Creates threads that may call the application's pools. They have the caller's class loader, but not its thread-local values. */
+    public static ThreadFactory threads(String name) {
+        return new ApplicationThreads(name);
+    }
+
     /** Creates missing tables where the settings ask for it, then starts the jobs. If that creation fails, jobs and consumers retry it. */
     public void start() {
         createTables();
@@ -50,11 +57,7 @@ public final class ServiceJobs {
 
     /** Other threads do the work, because a pool can block without limit, and the caller may be in a transaction. */
     private void createTables() {
-        ExecutorService threads = Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(null, task, "replicated-log-tables", 0, false);
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService threads = Executors.newCachedThreadPool(threads("replicated-log-tables"));
         tableCreations.forEach(threads::execute);
         threads.shutdown();
         try {

@@ -1,5 +1,6 @@
 package io.replicatedlog.postgres.messaging;
 
+import io.replicatedlog.client.service.ServiceJobs;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.Schema;
 import java.sql.Connection;
@@ -75,26 +76,18 @@ final class RelayCheck {
 
     private CompletableFuture<Optional<String>> compare(State written, String tableKey) {
         CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
-        Thread thread = new Thread(
-                null,
-                () -> {
-                    try (Database database = new Database(pool)) {
-                        Optional<String> rejection = rejection(written, database.one(stateSql, State::of));
-                        if (!verdict.complete(rejection) && rejection.isPresent()) {
-                            Logger.getLogger(Outbox.class.getName())
-                                    .severe("Events are waiting, because " + rejection.get());
-                            rejections.put(tableKey, CompletableFuture.completedFuture(rejection));
-                        }
-                    } catch (SQLException
-                            | RuntimeException e) { // the relay fails in the same way, and health reports that
-                        rejections.compute(tableKey, (any, unchecked) -> null);
-                        verdict.complete(Optional.empty());
-                    }
-                },
-                "replicated-log-relay-check",
-                0,
-                false);
-        thread.setDaemon(true);
+        Thread thread = ServiceJobs.threads("replicated-log-relay-check").newThread(() -> {
+            try (Database database = new Database(pool)) {
+                Optional<String> rejection = rejection(written, database.one(stateSql, State::of));
+                if (!verdict.complete(rejection) && rejection.isPresent()) {
+                    Logger.getLogger(Outbox.class.getName()).severe("Events are waiting, because " + rejection.get());
+                    rejections.put(tableKey, CompletableFuture.completedFuture(rejection));
+                }
+            } catch (SQLException | RuntimeException e) { // the relay fails in the same way, and health reports that
+                rejections.compute(tableKey, (any, unchecked) -> null);
+                verdict.complete(Optional.empty());
+            }
+        });
         thread.start();
         return verdict.completeOnTimeout(Optional.empty(), WAIT_MS, TimeUnit.MILLISECONDS);
     }

@@ -2,6 +2,7 @@ package io.replicatedlog.postgres.service;
 
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
+import io.replicatedlog.client.service.ServiceJobs;
 import io.replicatedlog.client.service.TableJob;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
@@ -64,8 +65,7 @@ final class BackgroundRun implements TableJob {
     @Override
     public synchronized void start() {
         if (thread == null) {
-            thread = new Thread(null, this::repeat, "replicated-log-" + name, 0, false);
-            thread.setDaemon(true);
+            thread = ServiceJobs.threads("replicated-log-" + name).newThread(this::repeat);
             thread.start();
         }
     }
