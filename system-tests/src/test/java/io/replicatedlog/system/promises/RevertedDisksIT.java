@@ -379,6 +379,12 @@ class RevertedDisksIT {
         cluster.start();
         for (Member member : cluster.members) {
             patiently().until(() -> member.admin().get("/api/v1/ready").status() == 200);
+            // A node that has found no primary for long is ready too.
+            patiently()
+                    .until(() -> member.admin()
+                                    .get("/api/v1/entries?from=end&level=linearizable")
+                                    .status()
+                            == 200);
             assertThat(member.admin().messages(ORDERS)).isEqualTo(orders);
         }
     }
