@@ -386,7 +386,8 @@ class StuckConsumerIT {
         public void retry(long offset) {
             page.click("#failed .retry");
             page.confirm("Retry entry " + offset + "?");
-            page.awaitText("#changed", "Retry entry " + offset + ": done");
+            String outcome = service.isRepaired ? "done" : "1 entry has failed again";
+            page.awaitText("#changed", "Retry entry " + offset + ": " + outcome);
         }
     }
 }
