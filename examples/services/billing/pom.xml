@@ -9,7 +9,7 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <replicated-log.version>0.11.0</replicated-log.version>
-    <quarkus.version>3.40.2.1</quarkus.version>
+    <quarkus.version>3.33.2</quarkus.version>
     <quarkus.analytics.disabled>true</quarkus.analytics.disabled>
   </properties>
 
