@@ -238,7 +238,7 @@ class BlockedThreadsIT {
         assertThat(reader.status()).isEqualTo(403);
         assertThat(reader.json().getString("detail")).contains("log-writer");
         assertThat(secondary.node().log())
-                .contains("/api/v1/ingest/t of alice [log-writer], expired-token: The token expired at");
+                .contains("/api/v1/ingest/t of alice [log-writer] from groups, expired-token: The token expired at");
         assertThat(Metrics.of(client).value("replicatedlog_refused_requests_total"))
                 .isEqualTo(before + 2);
     }
