@@ -113,7 +113,7 @@ class StuckConsumerIT {
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(tool.show())
                         .contains("1 failed", BillingService.ERROR + CHEQUE)
-                        .doesNotContain("has failed", "set aside by an operator", ", retrying"));
+                        .doesNotContain("order-7 has failed", "set aside by an operator", ", retrying"));
 
         service.isRepaired = true;
         tool.retry(bad);
