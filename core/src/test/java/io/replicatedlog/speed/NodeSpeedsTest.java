@@ -58,6 +58,19 @@ class NodeSpeedsTest {
         assertThat(speeds(members(3)).slowNodes()).isEmpty();
     }
 
+    @Test
+    void shouldNotBlameTheDiskOrNetworkOfOneNodeWhileAllAreStarved() {
+        List<Member> members = members(3);
+        Timing late = new Timing(180, 180);
+        for (Member member : members) {
+            Timing disk = member.equals(primary) ? late : new Timing(2, 2);
+            reports.put(member, new NodeReport(new UUID(0, 0), member.url(), Set.of(), disk.usualMs(), disk, late, 1));
+        }
+        Map<Member, Timing> trips = Map.of(member(1), late, member(2), late);
+
+        assertThat(new NodeSpeeds(primary, members, reports, trips).slowNodes()).isEmpty();
+    }
+
     private void measure(int ownFsyncMs, List<Member> secondaries) {
         for (int second = 0; second < 10; second++) {
             time.advance(1_000);
