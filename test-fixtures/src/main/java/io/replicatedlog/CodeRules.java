@@ -73,14 +73,17 @@ public final class CodeRules {
         return new ClassFileImporter().withImportOption(new WithoutTests()).importPackages("io.replicatedlog");
     }
 
-    /** No class sleeps, drops a thread's class loader, depends on the machine's language, or has a name that says nothing. */
+    /** No class sleeps, depends on the machine's language, or fails {@link #checkThreadsAndNames}. */
     public static void checkEveryClass(JavaClasses classes) {
-        List.of(
-                        NO_THREAD_SLEEPS,
-                        THREADS_KEEP_THEIR_CLASS_LOADER,
-                        TEXT_IS_THE_SAME_IN_EVERY_LANGUAGE,
-                        NAMES_DESCRIBE_CLASSES)
-                .forEach(rule -> rule.check(classes));
+        NO_THREAD_SLEEPS.check(classes);
+        TEXT_IS_THE_SAME_IN_EVERY_LANGUAGE.check(classes);
+        checkThreadsAndNames(classes);
+    }
+
+    /** No class drops a thread's class loader, or has a name that says nothing. */
+    public static void checkThreadsAndNames(JavaClasses classes) {
+        THREADS_KEEP_THEIR_CLASS_LOADER.check(classes);
+        NAMES_DESCRIBE_CLASSES.check(classes);
     }
 
     /**
