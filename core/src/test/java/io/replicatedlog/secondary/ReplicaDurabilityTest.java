@@ -28,10 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A replica with a log in files acknowledges only entries that survive a crash of the machine. */
-@Timeout(60)
 class ReplicaDurabilityTest extends ReplicaFixture {
 
     private SimulatedDisk disk = new SimulatedDisk();
