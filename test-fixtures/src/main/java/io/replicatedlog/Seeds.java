@@ -27,14 +27,18 @@ public final class Seeds {
 
     /** @param needsMore whether the next seed must run too, up to ten times the count */
     public static void each(int count, BooleanSupplier needsMore, Run run) {
-        String only = System.getProperty("seed", "");
-        if (!only.isEmpty()) {
-            one(Long.parseLong(only), run);
+        if (isReplay()) {
+            one(Long.parseLong(System.getProperty("seed")), run);
             return;
         }
         for (long done = 0; done < of(count) || done < 10L * count && needsMore.getAsBoolean(); done++) {
             one(FIRST + done, run);
         }
+    }
+
+    /** Returns whether {@code -Dseed} selects one run, which need not cover what all runs cover together. */
+    public static boolean isReplay() {
+        return !System.getProperty("seed", "").isEmpty();
     }
 
     /** How many of a test's seeds this build runs. */

@@ -41,10 +41,12 @@ class SimulationTest {
                 acknowledged / reports.size(),
                 reads / reports.size(),
                 faults);
-        assertThat(acknowledged).isPositive();
-        assertThat(reads).isPositive();
-        assertThat(faults).containsKeys(Fault.BATCH_EARLY, Fault.ANSWER_OVERTAKEN);
-        assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
+        if (!Seeds.isReplay()) {
+            assertThat(acknowledged).isPositive();
+            assertThat(reads).isPositive();
+            assertThat(faults).containsKeys(Fault.BATCH_EARLY, Fault.ANSWER_OVERTAKEN);
+            assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
+        }
     }
 
     private static boolean haveRead(List<Simulation.Report> reports) {
