@@ -61,6 +61,7 @@ class ExpiredEntriesTest {
             ... and for long                              | 10..20            | 20 | -365 | true  | 50 | 60 | false
             it was the primary before, with this clock    | 10..19 20..20+365 | 20 |  365 | true  | 10 | 10 | true
             ... for long                                  | 10..19 20..20+365 | 20 |  365 | true  | 50 | 60 | true
+            a young log takes three days for downtime     | 15..19 20..20+3   | 20 |    3 | true  |  3 | 16 | false
             an old primary's clock was a year ahead       | 10..12+365 13..23 | 23 |    0 | true  |  0 | 10 | false
             ... and what follows its entries has expired  | 10..12+365 13..23 | 23 |    0 | true  |  1 | 14 | false
             an old primary's clock was a year behind      | 20..20-365        | 20 |    0 | true  | 10 | 20 | true
