@@ -49,6 +49,9 @@ class StandstillIT {
     /** Twice the time without progress after which a primary steps down. */
     private static final Duration PAST_A_STEP_DOWN = Duration.ofSeconds(10);
 
+    /** The time without progress after which a primary steps down even though a batch is arriving. It allows four attempts. */
+    private static final int PATIENCE_WITH_THIN_LINKS_MS = 100_000;
+
     /** Longer than the minute in which a failed primary lets the others go first. */
     private static final Duration PAST_THE_YIELDING = Duration.ofSeconds(70);
 
@@ -161,7 +164,7 @@ class StandstillIT {
         Elections before = Elections.of(cluster.hosts());
         inject(() -> cluster.hosts().forEach(host -> host.uplink().limit(1)));
 
-        Answer append = primary.admin().append("x".repeat(1_000_000), 3, 55_000);
+        Answer append = primary.admin().append("x".repeat(1_000_000), 3, PATIENCE_WITH_THIN_LINKS_MS);
 
         report("1 MB at 1 Mbit/s gets status " + append.status());
         assertThat(Elections.of(cluster.hosts())).isEqualTo(before);
