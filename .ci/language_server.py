@@ -61,12 +61,12 @@ class Connection:
 
 def errors_in(project: Path, installation: Path) -> list[str]:
     command = [str(installation / "bin/jdtls"), "--jvm-arg=-XX:TieredStopAtLevel=1", "-data", str(project.parent / "data")]
-    environment = {**os.environ, "CONDA_PREFIX": str(installation), "JAVA_HOME": str(installation / "lib/jvm")}
+    environment = {**os.environ, "CONDA_PREFIX": str(installation)}
     settings = json.loads((project / ".vscode/settings.json").read_text())
     server = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, start_new_session=True)
+    assert server.stdin and server.stdout
+    connection = Connection(server.stdin, server.stdout)
     try:
-        assert server.stdin and server.stdout
-        connection = Connection(server.stdin, server.stdout)
         options = {"settings": settings}
         connection.call("initialize", {"rootUri": project.as_uri(), "capabilities": {}, "initializationOptions": options})
         connection.send(method="initialized", params={})
@@ -75,14 +75,20 @@ def errors_in(project: Path, installation: Path) -> list[str]:
         while not any(PLANTED in uri and errors for uri, errors in connection.errors.items()):
             connection.wait(lambda _: True)  # the import continues after the server has said that it is ready
         connection.call("java/buildWorkspace", False)
-        return [f"{uri.split(str(project))[-1]}:{error}" for uri, errors in connection.errors.items() for error in errors]
+    except TimeoutError:
+        connection.errors["import"] = [f" no result after {LIMIT_SECONDS} s"]
     finally:
         os.killpg(server.pid, signal.SIGKILL)
         server.wait()
+    return [f"{uri.split(str(project))[-1]}:{error}" for uri, errors in connection.errors.items() for error in errors]
+
+
+def time_out(*_: object) -> None:
+    raise TimeoutError
 
 
 def main(installation: Path) -> None:
-    signal.signal(signal.SIGALRM, lambda *_: sys.exit(f"No result after {LIMIT_SECONDS} s"))
+    signal.signal(signal.SIGALRM, time_out)
     signal.alarm(LIMIT_SECONDS)
     with tempfile.TemporaryDirectory() as folder:
         project = Path(folder, "project")
