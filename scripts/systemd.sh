@@ -116,7 +116,7 @@ step_guards() {
   done
   await on admin '! replicated-log status | grep "other rules\|lacks guards"'
   on admin '[ "$(replicated-log status | grep -cx "Protected streams: audit-., consumer:., order-., outbox:.\|Keep: forever\|No new log: .*")" = 3 ]'
-  on admin '{ replicated-log trim 1 2>&1 || true; } | grep replicatedlog.keep=forever'
+  on admin '{ replicated-log trim 1 --yes 2>&1 || true; } | grep replicatedlog.keep=forever'
 }
 
 # A line that a stopping node writes may come too late, so each of three stops must have it.

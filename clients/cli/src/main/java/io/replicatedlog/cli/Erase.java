@@ -23,16 +23,19 @@ import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.syntax.StreamPattern;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
+import jakarta.json.JsonValue;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -98,6 +101,12 @@ final class Erase implements Callable<Integer> {
             description = "Wait until every node, even a stopped one, has removed the messages from its files.")
     boolean isWaiting;
 
+    @Option(
+            names = "--wait-for",
+            paramLabel = "OFFSET",
+            description = "Erase nothing, but wait like --wait for the earlier erasure at this offset.")
+    Long awaited;
+
     @Option(names = "--dry-run", description = "Only count the messages that would be erased.")
     boolean isDryRun;
 
@@ -106,7 +115,7 @@ final class Erase implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
+            description = "Do not ask for confirmation. Required in scripts.")
     boolean isConfirmed;
 
     Erase(Shell shell) {
@@ -115,17 +124,21 @@ final class Erase implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (awaited != null) {
+            awaitEarlierErasure();
+            return 0;
+        }
         requireSelection();
+        if (!isDryRun) {
+            shell.requireConsent("erase", isConfirmed);
+        }
         shell.ending().reached(NOTHING_ERASED);
         AdminCalls calls = new AdminCalls(shell, connection);
         Answer state = calls.state();
-        long committed = state.body().getJsonNumber("committed").longValue();
         // The request is repeated until its entry is committed, so it must not name an entry that is still to come.
         if (offset != null
-                && offset >= committed
                 && (logId == null || logId.toString().equals(state.body().getString("logId", "")))) {
-            throw new CommandFailure("Offset " + offset + " is not committed: the log ends at " + committed + " at "
-                    + state.node() + "; " + NOTHING_ERASED);
+            requireCommitted(offset, state);
         }
         boolean isAnnounced = !isDryRun && announce(calls, state.node());
         Answer answer = calls.request("POST", PATH, body(isDryRun), any -> true);
@@ -148,16 +161,12 @@ final class Erase implements Callable<Integer> {
         long known =
                 answer.isSuccess() ? answer.body().getJsonNumber("offset").longValue() : earlierErasure(calls, answer);
         // A repeated command also waits for the erasures of copies, which may have come later.
-        long last = answer.isSuccess()
-                ? known
-                : Math.max(
-                        known, calls.state().body().getJsonNumber("committed").longValue() - 1);
+        long last = answer.isSuccess() ? known : Math.max(known, committed(calls.state()) - 1);
         String done = answer.isSuccess()
                 ? "Erased " + selection() + ". The erasure is at offset " + last
                 : "Nothing is left of " + selection()
                         + (known >= 0 ? ". The last erasure of " + streams + " is at offset " + known : "");
-        shell.ending()
-                .reached("the messages are hidden, but files may still have them; repeat the command with --wait");
+        shell.ending().reached(unfinished(last));
         if (!isJson) {
             shell.print(done);
             if (offset != null && state.body().containsKey("logId")) {
@@ -167,25 +176,70 @@ final class Erase implements Callable<Integer> {
             if (offset == null && answer.body().get("erased") instanceof JsonObject erased) {
                 shell.print("That was " + counts(erased));
             }
-            if (isWaiting) {
-                shell.print(
-                        "Waiting for the nodes' files. By default, a node rewrites them at most every five minutes");
-            }
+        }
+        reportFiles(calls, state, answer.isSuccess() ? answer.body() : JsonValue.EMPTY_JSON_OBJECT, last);
+        return 0;
+    }
+
+    /** Sends no erasure, because a second one would also take the entries that were added since the first. */
+    private void awaitEarlierErasure() throws InterruptedException {
+        if (awaited < 0) {
+            throw connection.misuse("--wait-for must be at least 0");
+        }
+        if (Stream.of(streams, offset, until, logId).anyMatch(Objects::nonNull) || mayBeTrimmed || isDryRun) {
+            throw connection.misuse("--wait-for erases nothing, so it takes neither a selection nor --dry-run");
+        }
+        isWaiting = true;
+        shell.ending().reached(unfinished(awaited));
+        AdminCalls calls = new AdminCalls(shell, connection);
+        Answer state = calls.state();
+        requireCommitted(awaited, state);
+        // The erasures of copies may have come later.
+        reportFiles(calls, state, JsonValue.EMPTY_JSON_OBJECT, committed(state) - 1);
+    }
+
+    /**
+     * Says which nodes have finished the erasures up to an offset.
+     *
+     * @param erasure the response to a new erasure; empty if there is none
+     */
+    private void reportFiles(AdminCalls calls, Answer state, JsonObject erasure, long last)
+            throws InterruptedException {
+        if (isWaiting && !isJson) {
+            shell.print("Waiting for the nodes' files. By default, a node rewrites them at most every five minutes");
         }
         List<String> nodes = NodeStates.nodesOf(state.body());
         Map<String, NodeStorage> storages = storages(calls, nodes, last);
         Optional<String> left = left(storages, nodes, last);
         if (isJson) {
-            shell.print(json(answer, storages, silent(storages, nodes), last));
+            shell.print(json(erasure, storages, silent(storages, nodes), last));
         } else if (left.isEmpty()) {
             shell.print("The messages are gone from the log files of " + String.join(", ", storages.keySet()));
         } else if (!isWaiting) {
-            shell.print(left.get() + ". That can take minutes; --wait waits for it");
+            shell.print(left.get() + ". That can take minutes; " + howToWait(last));
         }
         if (isWaiting && left.isPresent()) {
-            throw new CommandFailure(left.get() + "; repeat the command to wait again");
+            throw new CommandFailure(left.get() + "; " + howToWait(last));
         }
-        return 0;
+    }
+
+    private static String unfinished(long erasure) {
+        return "the messages are hidden, but files may still have them; " + howToWait(erasure);
+    }
+
+    private static String howToWait(long erasure) {
+        return "to wait, run erase --wait-for " + erasure;
+    }
+
+    private static long committed(Answer state) {
+        return state.body().getJsonNumber("committed").longValue();
+    }
+
+    private static void requireCommitted(long offset, Answer state) {
+        if (offset >= committed(state)) {
+            throw new CommandFailure("Offset " + offset + " is not committed: the log ends at " + committed(state)
+                    + " at " + state.node() + "; " + NOTHING_ERASED);
+        }
     }
 
     /**
@@ -194,13 +248,12 @@ final class Erase implements Callable<Integer> {
      * @return false if nothing was said
      */
     private boolean announce(AdminCalls calls, String node) throws IOException {
-        boolean isAsking = !isConfirmed && shell.canAsk();
-        if (!isAsking && bookkeeping().isEmpty()) {
+        if (isConfirmed && bookkeeping().isEmpty()) {
             return false;
         }
         String what = selection() + details(calls, node) + " at " + node;
         warnings().forEach(shell::note);
-        if (!isAsking) {
+        if (isConfirmed) {
             shell.note("Erasing " + what);
         } else if (!shell.confirms(() -> "Erase " + what + "? This cannot be undone.")) {
             throw new CommandFailure("Not confirmed; " + NOTHING_ERASED);
@@ -408,15 +461,11 @@ final class Erase implements Callable<Integer> {
                 : Optional.of("The messages are hidden, but " + String.join(", and ", places));
     }
 
-    private static String json(Answer answer, Map<String, NodeStorage> storages, List<String> silent, long last) {
-        JsonObject erasure = answer.body();
+    private static String json(JsonObject erasure, Map<String, NodeStorage> storages, List<String> silent, long last) {
         return JsonLine.of(json -> {
-            if (answer.isSuccess()) {
-                List.of("offset", "timestamp", "before").forEach(name -> json.write(name, erasure.get(name)));
-                if (erasure.containsKey("erased")) {
-                    json.write("erased", erasure.get("erased"));
-                }
-            }
+            Stream.of("offset", "timestamp", "before", "erased")
+                    .filter(erasure::containsKey)
+                    .forEach(name -> json.write(name, erasure.get(name)));
             json.writeStartArray("nodes");
             for (NodeStorage storage : storages.values()) {
                 json.writeStartObject().write("url", storage.url()).write("done", storage.hasErased(last));

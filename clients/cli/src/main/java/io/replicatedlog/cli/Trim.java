@@ -64,7 +64,7 @@ final class Trim implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
+            description = "Do not ask for confirmation. Required in scripts, except with --archived.")
     boolean isConfirmed;
 
     Trim(Shell shell) {
@@ -78,6 +78,9 @@ final class Trim implements Callable<Integer> {
         }
         if (offset != null && offset < 0) {
             throw connection.misuse("OFFSET must be at least 0");
+        }
+        if (archive == null && !isDryRun) {
+            shell.requireConsent("trim", isConfirmed);
         }
         shell.ending().reached(NOTHING_DELETED);
         AdminCalls calls = new AdminCalls(shell, connection);
@@ -105,7 +108,7 @@ final class Trim implements Callable<Integer> {
         if (count > 0 && !isConfirmed && !shell.confirms(() -> question(calls, state, before, selection))) {
             throw new CommandFailure("Not confirmed; " + NOTHING_DELETED);
         }
-        JsonObject result = trim(calls, state, before);
+        JsonObject result = trim(calls, before);
         long start = start(result);
         shell.ending().reached("the log starts at offset " + start + ", but a secondary may still have older entries");
         awaitSecondaries(calls, start);
@@ -115,26 +118,14 @@ final class Trim implements Callable<Integer> {
         return 0;
     }
 
-    private JsonObject trim(AdminCalls calls, AdminCalls.Answer state, long before) throws InterruptedException {
+    private JsonObject trim(AdminCalls calls, long before) throws InterruptedException {
         String body = JsonLine.of(json -> {
             json.write("before", before).write("force", isForced);
             if (archive != null) {
                 json.write("archived", true);
             }
         });
-        AdminCalls.Answer answer = calls.request("POST", PATH, body, any -> true);
-        if (answer.status() == 400) {
-            // A node of 0.10.0 rejects the field "force", and as the primary it would delete whatever it is asked to.
-            requireForce(calls, state, before, preview(calls, before));
-            answer = calls.request("POST", PATH, body(before, false), any -> true);
-            if (AdminCalls.CANNOT_TRIM.equals(answer.type())) {
-                shell.note("A node of 0.10.0 cannot forward --force or --archived; pass the primary as --url");
-            }
-        }
-        if (!answer.isSuccess()) {
-            throw AdminCalls.failure(List.of(answer));
-        }
-        return answer.body();
+        return calls.change("POST", PATH, body, any -> true);
     }
 
     private boolean lacksForce(JsonObject preview) {
@@ -144,24 +135,12 @@ final class Trim implements Callable<Integer> {
                         || !preview.getBoolean("complete", true));
     }
 
-    private void requireForce(AdminCalls calls, AdminCalls.Answer state, long before, JsonObject preview) {
-        if (lacksForce(preview)) {
-            effects(calls, state, before, preview).forEach(shell::note);
-            throw new CommandFailure("This trim needs --force; " + NOTHING_DELETED);
-        }
-    }
-
-    private static String body(long before, boolean onlyChecks) {
-        return JsonLine.of(json -> {
-            json.write("before", before);
-            if (onlyChecks) {
-                json.write("dryRun", true);
-            }
-        });
+    private static String previewBody(long before) {
+        return JsonLine.of(json -> json.write("before", before).write("dryRun", true));
     }
 
     private JsonObject preview(AdminCalls calls, long before) throws InterruptedException {
-        AdminCalls.Answer answer = calls.request("POST", PATH, body(before, true), any -> true);
+        AdminCalls.Answer answer = calls.request("POST", PATH, previewBody(before), any -> true);
         shell.ending().reached(NOTHING_DELETED);
         if (!answer.isSuccess()) {
             throw AdminCalls.failure(List.of(answer));
@@ -172,12 +151,14 @@ final class Trim implements Callable<Integer> {
     /** An operator is not asked for a trim that the log refuses. Without a preview, the question has only the numbers. */
     private String question(AdminCalls calls, AdminCalls.Answer state, long before, String selection) {
         AdminCalls.Answer preview =
-                calls.post(state.node(), PATH, body(before, true)).join();
+                calls.post(state.node(), PATH, previewBody(before)).join();
         if (preview.status() == 403 || AdminCalls.CANNOT_TRIM.equals(preview.type())) {
             throw AdminCalls.failure(List.of(preview));
         }
-        requireForce(calls, state, before, preview.body());
         effects(calls, state, before, preview.body()).forEach(shell::note);
+        if (lacksForce(preview.body())) {
+            throw new CommandFailure("This trim needs --force; " + NOTHING_DELETED);
+        }
         return "Delete " + selection + "?";
     }
 

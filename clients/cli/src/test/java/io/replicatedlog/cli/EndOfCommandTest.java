@@ -276,7 +276,7 @@ class EndOfCommandTest {
                     box -> box.node.on("/cluster/primary", 200, "{}")),
             new Row(
                     "trim",
-                    "5",
+                    "5 --yes",
                     Work.CHANGE,
                     true,
                     "at offset 5",
@@ -285,10 +285,10 @@ class EndOfCommandTest {
                     box -> box.node.on("/trim", 200, "{'start':5}")),
             new Row(
                     "erase",
-                    "s",
+                    "s --yes",
                     Work.CHANGE,
                     true,
-                    "at offset 10\n.*--wait waits for it",
+                    "at offset 10\n.*erase --wait-for 10",
                     "Erased the messages",
                     "nothing was erased",
                     box -> box.node.on("/erase", 200, "{'offset':10}")),
@@ -351,7 +351,7 @@ class EndOfCommandTest {
                     EndOfCommandTest::copyBackup),
             new Row(
                     "prune",
-                    "@archive --keep 7y",
+                    "@archive --keep 7y --yes",
                     Work.CHANGE,
                     false,
                     "of log \\S+",
@@ -777,8 +777,8 @@ class EndOfCommandTest {
 
         Result result = box.finish(process);
 
-        assertThat(result.out()).contains(isScript ? "Deleted 5 entries" : "[y/N] ");
-        assertThat(result.status()).isEqualTo(isScript ? 0 : 1);
+        assertThat(result.out()).contains(isScript ? "add --yes" : "[y/N] ");
+        assertThat(result.status()).isOne();
     }
 
     @ParameterizedTest

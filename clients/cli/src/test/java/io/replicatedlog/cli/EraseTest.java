@@ -51,7 +51,8 @@ class EraseTest {
     private void state(StubNode node, int pending, long erasedBefore, String kept) {
         node.on("/cluster", 200, """
                 {'role':'PRIMARY','url':'%s','mode':'READ_WRITE','end':11,'committed':11,'secondaries':[],
-                'members':['%s','%s'],'learners':['%s'],'storage':{'pendingErasures':%s,'erasedBefore':%s,'keptIn':'/data','keptFiles':[%s]}}""".formatted(
+                'members':['%s','%s'],'learners':['%s'],'storage':{'pendingErasures':%s,'erasedBefore':%s,'keptIn':'/data','keptFiles':[%s],
+                'unerasedFiles':[%<s]}}""".formatted(
                         node.url(), primary.url(), secondary.url(), starting.url(), pending, erasedBefore, kept));
     }
 
@@ -72,7 +73,7 @@ class EraseTest {
         state(secondary, 0, 11, "");
         state(starting, 0, 11, "");
 
-        assertThat(box.succeed("erase mail-* --until 2026-09-01T02:00:00+02:00 --reason 4711 --wait"))
+        assertThat(box.succeed("erase mail-* --until 2026-09-01T02:00:00+02:00 --reason 4711 --wait --yes"))
                 .contains("The erasure is at offset 10\nWaiting for the nodes' files", "are gone", starting.url());
         assertThat(sent())
                 .containsExactly("{\"streams\":\"mail-*\",\"until\":\"2026-09-01T00:00:00Z\",\"reason\":\"4711\"}");
@@ -93,7 +94,7 @@ class EraseTest {
         String id = new UUID(1, 1).toString();
         primary.on("/erase", 200, body.contains("dryRun") ? PREVIEW : ERASED);
 
-        box.succeed("erase " + arguments.replace("ID", id));
+        box.succeed("erase " + (arguments.contains("--dry-run") ? "" : "--yes ") + arguments.replace("ID", id));
 
         assertThat(sent()).containsExactly(body.replace("ID", id).replace('\'', '"'));
     }
@@ -105,7 +106,12 @@ class EraseTest {
         "--offset 10, is not committed",
         "a --offset 3, Give either",
         "--offset 3 --until 1d, Give either",
-        "--yes, Give either"
+        "--json, Give either",
+        "--wait, Give either",
+        "--wait-for 10, is not committed",
+        "--wait-for -1, at least 0",
+        "a --wait-for 3, erases nothing",
+        "--offset 2 --wait-for 3, erases nothing"
     })
     void shouldSendNothingForAnEntryThatCannotBeMeant(String arguments, String cause) {
         String id = new UUID(1, 1).toString();
@@ -113,7 +119,7 @@ class EraseTest {
             box.url = node.on("/cluster", 200, "{'role':'PRIMARY','logId':'" + id + "','committed':10}")
                     .url();
 
-            assertThat(run("erase " + arguments.replace("ID", id)).err()).contains(cause);
+            assertThat(run("erase --yes " + arguments.replace("ID", id)).err()).contains(cause);
             assertThat(node.requests).noneMatch(request -> request.line().startsWith("POST"));
         }
     }
@@ -125,7 +131,7 @@ class EraseTest {
 
         assertThat(box.onTerminal("y", "erase", "a")).contains("refused").doesNotContain("[y/N]");
         assertThat(sent()).singleElement().asString().endsWith("\"dryRun\":true}");
-        for (String line : List.of("erase a --dry-run", "erase a --wait", "erase --offset 3 --wait")) {
+        for (String line : List.of("erase a --dry-run", "erase a --wait --yes", "erase --offset 3 --wait --yes")) {
             assertThat(run(line))
                     .as(line)
                     .extracting(Result::status, Result::out)
@@ -137,7 +143,6 @@ class EraseTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             503 | 11 | 'keptFiles':[]                                 | 1
             200 | 9  | 'keptFiles':[]                                 | 1
-            200 | 11 | 'keptFiles':['cut-1']                          | 1
             200 | 11 | 'keptFiles':['cut-1'],'unerasedFiles':['cut-1'] | 1
             200 | 11 | 'keptFiles':['cut-1'],'unerasedFiles':[]       | 0
             """)
@@ -151,7 +156,7 @@ class EraseTest {
             other.on("/cluster", answer, state.formatted("SECONDARY", other.url(), committed, files));
             box.url = first.url();
 
-            Result result = run("erase a --wait --timeout 1");
+            Result result = run("erase a --wait --timeout 1 --yes");
 
             assertThat(result.status()).isEqualTo(status);
             assertThat(status == 0 ? result.out() : result.err()).contains(other.url());
@@ -162,17 +167,33 @@ class EraseTest {
     void shouldNameTheNodeThatIsNotDone() {
         primary.on("/erase", 200, ERASED);
 
-        assertThat(box.succeed("erase --offset 3 --json"))
+        assertThat(box.succeed("erase --offset 3 --json --yes"))
                 .hasLineCount(1)
                 .contains("{\"offset\":10,", secondary.url() + "\",\"done\":false,\"keptFiles\":[\"cut-1\"]");
-        assertThat(box.succeed("erase --offset 3")).contains("still in the files of " + secondary.url());
-        Result late = run("erase --offset 3 --wait --timeout 1 --json");
+        assertThat(box.succeed("erase --offset 3 --yes")).contains("still in the files of " + secondary.url());
+        Result late = run("erase --offset 3 --wait --timeout 1 --json --yes");
         assertThat(late.out()).contains(secondary.url() + "\",\"done\":false");
         assertThat(late.err()).contains("still in the files of " + secondary.url());
         assertThat(late.status()).isOne();
         assertThat(box.succeed("status"))
                 .contains(secondary.url() + " has 1 pending erasure, from offset 10 on", "these files in /data: cut-1")
                 .doesNotContain("no erasure changes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--wait --timeout 1", "--wait --timeout 1 --json", "--reason impatient"})
+    void shouldAdviseACommandThatOnlyWaits(String options) {
+        primary.on("/erase", 200, ERASED);
+        Result first = run("erase a --yes " + options);
+        String advice = (first.out() + first.err()).replaceFirst("(?s).*, run (.*)\n", "$1");
+        assertThat(advice).isEqualTo("erase --wait-for 10");
+
+        assertThat(run(advice + " --timeout 1").err()).contains("still in the files of " + secondary.url(), advice);
+        state(secondary, 0, 11, "");
+        state(starting, 0, 11, "");
+        assertThat(box.succeed(advice)).contains("The messages are gone", secondary.url(), starting.url());
+
+        assertThat(sent()).hasSize(1);
     }
 
     @Test
@@ -184,9 +205,9 @@ class EraseTest {
         state(secondary, 0, 11, "");
         state(starting, 0, 11, "");
 
-        assertThat(box.succeed("erase a --wait"))
+        assertThat(box.succeed("erase a --wait --yes"))
                 .contains("Nothing is left of", "The last erasure of a is at offset 10", "are gone");
-        assertThat(List.of(run("erase b --wait"), run("erase a")))
+        assertThat(List.of(run("erase b --wait --yes"), run("erase a --yes")))
                 .containsOnly(new Result(1, "", "replicated-log: No message\n"));
     }
 
@@ -211,8 +232,8 @@ class EraseTest {
         String counts = "'erased':{'messages':9,'streams':4,'copies':0,'complete':true}";
         primary.on("/erase", 200, ERASED.replaceFirst("}$", "," + counts + "}"));
 
-        assertThat(box.succeed("erase customer-1*")).contains("\nThat was 9 messages of 4 streams\n");
-        assertThat(box.succeed("erase customer-1* --json")).contains(counts.replace('\'', '"'));
+        assertThat(box.succeed("erase customer-1* --yes")).contains("\nThat was 9 messages of 4 streams\n");
+        assertThat(box.succeed("erase customer-1* --json --yes")).contains(counts.replace('\'', '"'));
     }
 
     @Test
@@ -260,10 +281,10 @@ class EraseTest {
 
         assertThat(box.onTerminal("n", "erase", streams))
                 .containsSubsequence(loss, "1,200 messages", "[y/N]", "Not confirmed");
-        Result script = run("erase " + streams);
+        Result script = run("erase --yes " + streams);
         assertThat(script.err()).containsSubsequence(loss, "1,200 messages").doesNotContain("[y/N]");
         assertThat(script.out()).startsWith("Erased");
-        assertThat(run("erase c*").err()).isEmpty();
+        assertThat(run("erase c* --yes").err()).isEmpty();
     }
 
     @Test
@@ -271,10 +292,10 @@ class EraseTest {
         primary.on("/erase", 200, PREVIEW).on("/erase", 200, ERASED);
 
         assertThat(run("erase --offset 3 --dry-run").err()).contains("decide refuses", "bill an order again");
-        assertThat(run("erase --offset 3").err()).contains("decide refuses", "bill an order again");
+        assertThat(run("erase --offset 3 --yes").err()).contains("decide refuses", "bill an order again");
         assertThat(box.onTerminal("y", "erase", "--offset", "3"))
                 .containsOnlyOnce("decide refuses")
                 .containsSubsequence("bill an order again", "[y/N]");
-        assertThat(run("erase order-1 --until 6mo").err()).contains("6 months ago", "decide refuses");
+        assertThat(run("erase order-1 --until 6mo --yes").err()).contains("6 months ago", "decide refuses");
     }
 }

@@ -133,7 +133,7 @@ class ProgramTest {
                 "read -f --timeout 1",
                 "streams --timeout 1",
                 "consumers --timeout 1",
-                "trim 1",
+                "trim 1 --yes",
                 "backup -",
                 "check none"
             })
@@ -403,7 +403,7 @@ class ProgramTest {
                 .singleElement()
                 .asString()
                 .contains("\"dryRun\":true");
-        assertThat(run("trim", "5", "--force"))
+        assertThat(run("trim", "5", "--force", "--yes"))
                 .isEqualTo(new Result(0, "Deleted 5 entries. The log starts at offset 5\n", effects));
 
         in = new ByteArrayInputStream("n\n".getBytes(UTF_8));
@@ -419,7 +419,7 @@ class ProgramTest {
                 .on("/cluster", 200, secondary("http://a", 0))
                 .on("/cluster", 200, secondary("http://a", 5));
 
-        assertThat(run("trim", "5").out()).isEqualTo("Deleted 3 entries. The log starts at offset 5\n");
+        assertThat(run("trim", "5", "--yes").out()).isEqualTo("Deleted 3 entries. The log starts at offset 5\n");
         assertThat(node.requests).hasSize(5);
     }
 

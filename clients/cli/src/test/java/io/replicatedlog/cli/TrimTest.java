@@ -51,9 +51,9 @@ class TrimTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            0                                       | {'before':0,'force':false}
-            10                                      | {'before':10,'force':false}
-            10 --force                              | {'before':10,'force':true}
+            0 --yes                                 | {'before':0,'force':false}
+            10 --yes                                | {'before':10,'force':false}
+            10 --force --yes                        | {'before':10,'force':true}
             10 --dry-run --yes                      | {'before':10,'dryRun':true}
             --archived @archive --keep 0s           | {'before':3,'force':false,'archived':true}
             --archived @archive --keep 36h          | {'before':2,'force':false,'archived':true}
@@ -90,7 +90,7 @@ class TrimTest {
     void shouldSendNothingForAnOffsetOutsideOfTheLog(long offset, String cause) {
         state(LOG);
 
-        assertThat(run("trim " + offset).err()).contains(cause);
+        assertThat(run("trim --yes " + offset).err()).contains(cause);
         assertThat(sent()).isEmpty();
     }
 
@@ -143,24 +143,19 @@ class TrimTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            3                             | 'protect':['audit-*'],'complete':true | 1
-            3                             | 'complete':false                      | 1
-            3                             | 'complete':true                       | 0
-            3 --force                     | 'protect':['audit-*'],'complete':true | 0
-            --archived @archive --keep 0s | 'protect':['audit-*'],'complete':true | 0
-            --archived @archive --keep 0s | 'consumers':['mail'],'complete':true  | 1
+            3                             | 'protect':['audit-*'],'complete':true | needs --force
+            3                             | 'complete':false                      | needs --force
+            3                             | 'complete':true                       | [y/N]
+            3 --force                     | 'protect':['audit-*'],'complete':true | [y/N]
+            --archived @archive --keep 0s | 'protect':['audit-*'],'complete':true | [y/N]
+            --archived @archive --keep 0s | 'consumers':['mail'],'complete':true  | needs --force
             """)
-    void shouldCheckTheLossesItselfForAPrimaryOfTheLastRelease(String arguments, String losses, int status)
-            throws IOException {
+    void shouldNotAskForATrimThatLacksForce(String arguments, String losses, String outcome) throws IOException {
         archiveThreeDays();
-        state(LOG)
-                .on("/trim", 400, "{'detail':'unknown field'}")
-                .on("/trim", 200, "{'start':0,'entries':3," + losses + "}");
+        state(LOG).on("/trim", 200, "{'start':0,'entries':3," + losses + "}");
 
-        Result result = run("trim " + arguments);
-
-        assertThat(result.status()).as(result.toString()).isEqualTo(status);
-        assertThat(sent().contains("{'before':3}")).isEqualTo(status == 0);
+        assertThat(box.onTerminal("n", ("trim " + arguments.replace("@", folder + "/")).split(" ")))
+                .contains(outcome);
     }
 
     private StubNode state(UUID log) {

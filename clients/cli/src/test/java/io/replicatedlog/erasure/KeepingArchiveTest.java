@@ -48,12 +48,12 @@ class KeepingArchiveTest extends LoneNode {
         assertThat(run(0, "backup @archive/")).hasLineCount(1);
         assertThat(run(0, "copy @archive @copy")).endsWith("copy keeps its entries for 7 years\n");
 
-        assertThat(run(1, "prune @copy --keep 7d"))
+        assertThat(run(1, "prune @copy --keep 7d --yes"))
                 .contains("for 7 years, and --keep 7d means 7 days; nothing was deleted");
-        assertThat(run(0, "prune @copy --keep 2557d")).startsWith("Deleted 1 part");
+        assertThat(run(0, "prune @copy --keep 2557d --yes")).startsWith("Deleted 1 part");
 
         assertThat(run(0, "check @copy")).contains("from offset 1 to").endsWith("for 7 years\n");
-        run(1, "prune @copy --keep 2556d");
+        run(1, "prune @copy --keep 2556d --yes");
     }
 
     /** A locked bucket keeps each file that it ever got. */
@@ -61,13 +61,13 @@ class KeepingArchiveTest extends LoneNode {
     void shouldChangeTheAgeOnlyByAddingAFileAlsoIfTheClockWasAhead() throws IOException {
         run(0, "backup @archive/");
         Files.createFile(folder.resolve("archive/29990101T000000Z-forever.keep"));
-        assertThat(run(1, "prune @archive --keep 999y")).contains("keeps its entries forever");
+        assertThat(run(1, "prune @archive --keep 999y --yes")).contains("keeps its entries forever");
 
         assertThat(run(0, "backup @archive/ --keep 1d")).contains("kept its entries forever", "for 1 day\n");
         assertThat(run(0, "backup @archive/ --keep 24h")).doesNotContain("Until now");
 
         assertThat(ages("archive")).containsExactly("29990101T000000Z-forever.keep", "29990101T000001Z-1d.keep");
-        assertThat(run(0, "prune @archive --keep 1d")).startsWith("Deleted 1 part");
+        assertThat(run(0, "prune @archive --keep 1d --yes")).startsWith("Deleted 1 part");
     }
 
     @Test
@@ -112,7 +112,7 @@ class KeepingArchiveTest extends LoneNode {
     @Test
     void shouldWarnOfPrunedEntriesUntilTheLogHasTrimmedThem() {
         run(0, "backup @archive/");
-        run(0, "prune @archive --keep 7y");
+        run(0, "prune @archive --keep 7y --yes");
 
         assertThat(run(0, "backup @archive/"))
                 .contains("lacks the entries from offset 0 to before 1, which the log still has");

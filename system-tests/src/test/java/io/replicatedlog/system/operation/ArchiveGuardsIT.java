@@ -80,7 +80,8 @@ class ArchiveGuardsIT {
         }
 
         assertThat(shell("replicated-log check fetched").output()).endsWith("for 7 years\n");
-        assertThat(shell("replicated-log prune fetched --keep 7d").output(1)).contains("for 7 years, and --keep 7d");
+        assertThat(shell("replicated-log prune fetched --keep 7d --yes").output(1))
+                .contains("for 7 years, and --keep 7d");
     }
 
     @Test

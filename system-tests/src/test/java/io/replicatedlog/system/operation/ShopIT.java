@@ -235,13 +235,13 @@ class ShopIT {
         soon().until(() -> sql("SELECT * FROM outbox").contains("(0 rows"));
 
         run("./cluster stop node3");
-        String erase = PROGRAM + " erase order-gone --reason 'request 4711' --wait" + urls;
-        assertThat(run(erase + " --timeout 5 || echo status $?"))
-                .contains((LOG_PORT + 2) + " did not answer", "status 1");
+        String timedOut = run(PROGRAM + " erase order-gone --reason 'request 4711' --wait --yes --timeout 5" + urls
+                + " || echo status $?");
+        assertThat(timedOut).contains((LOG_PORT + 2) + " did not answer", "status 1");
         assertThat(filesWith(price, FILES.resolve("node3"))).isNotEmpty();
         run("./cluster start node3");
-        assertThat(run(erase))
-                .contains("Nothing is left of", "The last erasure of order-gone is at offset")
+        assertThat(run(PROGRAM + timedOut.replaceFirst("(?s).*, run( erase [^\n]*).*", "$1") + urls))
+                .contains("The messages are gone")
                 .doesNotContain("did not answer");
 
         run(PROGRAM + " backup " + auditor.resolve("backup") + urls);

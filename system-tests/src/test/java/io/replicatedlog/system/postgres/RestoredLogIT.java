@@ -149,7 +149,7 @@ class RestoredLogIT {
             post(node.client(), "erase", "{'streams':'outbox:*'}");
             commands.of("backup " + folder.resolve("backup")).output();
             long secret = node.client().append("order-7", "secret", 1, 5_000).offset();
-            String noted = commands.of("erase --offset " + secret)
+            String noted = commands.of("erase --yes --offset " + secret)
                     .output()
                     .replaceFirst("(?s).*after a restore, note:  ([^\n]*).*", "$1");
             db.sql(insert("order-1 innocent"));
@@ -163,7 +163,7 @@ class RestoredLogIT {
                     .output();
 
             assertThat(db.one("SELECT log_offset FROM outbox")).isEqualTo("" + secret);
-            assertThat(commands.of("erase " + noted).output(1)).contains("This is not log", "nothing was erased");
+            assertThat(commands.of("erase --yes " + noted).output(1)).contains("This is not log", "nothing was erased");
             assertThat(orders(node.client())).containsExactly("order-1 a", "order-1 innocent");
         }
     }

@@ -147,7 +147,7 @@ class ArchiveIT {
         assertThat(Metrics.of(secondary.admin()).value("replicatedlog_last_backup_timestamp_seconds"))
                 .isGreaterThan(Instant.now().minusSeconds(300).getEpochSecond());
         append("events", "lost");
-        run(ADMIN, "trim --force " + primary.admin().end());
+        run(ADMIN, "trim --yes --force " + primary.admin().end());
         append("events", "third");
 
         assertThat(as(BACKUP, "backup archive").output(1)).contains("The log has trimmed", "--accept-gap");
@@ -168,15 +168,15 @@ class ArchiveIT {
         run(ADMIN, "audit init evidence --key key");
         run(ADMIN, "audit seal evidence --key key");
         run(BACKUP, "backup archive/");
-        run(ADMIN, "trim --force " + primary.admin().end());
+        run(ADMIN, "trim --yes --force " + primary.admin().end());
 
-        assertThat(as(ADMIN, "erase customer-1").output(1)).contains("add --trimmed");
-        assertThat(as(ADMIN, "erase --offset " + copy).output(1)).contains("add --trimmed");
-        assertThat(as(ADMIN, "erase customer-1 --trimmed --until 2020-01-01T00:00:00Z")
+        assertThat(as(ADMIN, "erase --yes customer-1").output(1)).contains("add --trimmed");
+        assertThat(as(ADMIN, "erase --yes --offset " + copy).output(1)).contains("add --trimmed");
+        assertThat(as(ADMIN, "erase --yes customer-1 --trimmed --until 2020-01-01T00:00:00Z")
                         .output(1))
                 .contains("cannot have \"until\"");
-        run(ADMIN, "erase customer-1 --trimmed");
-        run(ADMIN, "erase --trimmed --offset " + copy);
+        run(ADMIN, "erase --yes customer-1 --trimmed");
+        run(ADMIN, "erase --yes --trimmed --offset " + copy);
         run(ADMIN, "audit seal evidence --key key");
         run(BACKUP, "backup archive/");
         run("", "copy archive clean");

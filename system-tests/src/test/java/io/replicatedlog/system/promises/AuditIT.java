@@ -91,7 +91,7 @@ class AuditIT {
             String secondary = cluster.secondary(1).url();
             urls = primary + "," + secondary;
             pay(cluster.primary(), 0, 17);
-            run(0, PROGRAM + " erase --offset 0 --reason 'request 4711' --wait");
+            run(0, PROGRAM + " erase --offset 0 --reason 'request 4711' --wait --yes");
             pay(cluster.primary(), 18, 20);
             run(0, PROGRAM + " backup older.backup");
             pay(cluster.primary(), 20, 30);
@@ -148,7 +148,7 @@ class AuditIT {
 
             assertThat(run(0, SEAL + " --accept-replaced 20 && " + VERIFY))
                     .contains("entries 20 to 29 were superseded at leaf 30", urls + ": 32 entries match");
-            run(0, PROGRAM + " trim 5 && " + PROGRAM + " backup trimmed.backup");
+            run(0, PROGRAM + " trim 5 --yes && " + PROGRAM + " backup trimmed.backup");
         }
         assertThat(run(0, verifyBackup("trimmed.backup"))).contains("entries 0 to 4 were trimmed", "27 entries match");
         assertThat(run(1, verifyBackup("trimmed.backup").replace("0s", "1d")))

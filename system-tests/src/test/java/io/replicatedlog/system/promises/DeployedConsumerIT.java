@@ -146,7 +146,7 @@ class DeployedConsumerIT {
                 .map(line -> line[1] + " " + line[2])
                 .containsExactly("0 first", "0 second-bad", "1 first", "1 second-bad");
         assertThat(operate("read failed:job")).contains("no such product");
-        operate("erase job-0");
+        operate("erase job-0 --yes");
         assertThat(operate("read failed:job")).doesNotContain("no such product");
     }
 

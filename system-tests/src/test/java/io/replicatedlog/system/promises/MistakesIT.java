@@ -88,15 +88,15 @@ class MistakesIT {
                 .node()
                 .data();
         Map<String, String> causes = new LinkedHashMap<>();
-        causes.put("trim " + (audited + 1), "replicatedlog.keep=forever");
+        causes.put("trim --yes " + (audited + 1), "replicatedlog.keep=forever");
         causes.put("trim --archived archive/ --keep 0s", "replicatedlog.keep=forever");
-        causes.put("erase a*", "replicatedlog.protect has the rule audit-*");
-        causes.put("erase audit-orders --until " + Instant.now(), "replicatedlog.protect has the rule audit-*");
-        causes.put("erase consumer:*", "replicatedlog.protect has the rule consumer:*");
-        causes.put("erase outbox:shop", "replicatedlog.protect has the rule outbox:*");
-        causes.put("erase --offset " + audited, "replicatedlog.protect has the rule audit-*");
-        causes.put("erase order-1*", "replicatedlog.protect has the rule order-*");
-        causes.put("prune archive/ --keep 7d", "--keep 7d means 7 days");
+        causes.put("erase --yes a*", "replicatedlog.protect has the rule audit-*");
+        causes.put("erase --yes audit-orders --until " + Instant.now(), "replicatedlog.protect has the rule audit-*");
+        causes.put("erase --yes consumer:*", "replicatedlog.protect has the rule consumer:*");
+        causes.put("erase --yes outbox:shop", "replicatedlog.protect has the rule outbox:*");
+        causes.put("erase --yes --offset " + audited, "replicatedlog.protect has the rule audit-*");
+        causes.put("erase --yes order-1*", "replicatedlog.protect has the rule order-*");
+        causes.put("prune --yes archive/ --keep 7d", "--keep 7d means 7 days");
         causes.put("restore archive/ " + data, "");
         causes.put("copy archive/ " + data, "");
         causes.put("backup " + data, "");

@@ -75,24 +75,25 @@ class ProtectedTrailIT {
     }
 
     private void assertRefused() {
-        assertThat(as(ADMIN, "erase audit-* --timeout 60").output(1))
+        assertThat(as(ADMIN, "erase --yes audit-* --timeout 60").output(1))
                 .contains("replicatedlog.protect has the rule audit-*");
-        assertThat(as(ADMIN, "trim --timeout 60 " + (opened + 1)).output(1)).contains("protected streams (audit-*)");
+        assertThat(as(ADMIN, "trim --yes --timeout 60 " + (opened + 1)).output(1))
+                .contains("protected streams (audit-*)");
     }
 
     private void eraseACustomer() {
         assertThat(as(AUDITOR, "read customer-17").output(1)).contains("lacks the role");
-        assertThat(as(ERASER, "erase order-1").output(1)).contains("lacks the role log-eraser:order-1");
+        assertThat(as(ERASER, "erase --yes order-1").output(1)).contains("lacks the role log-eraser:order-1");
         assertThat(run(ERASER, "erase customer-17 --dry-run"))
                 .startsWith("Would erase 1 message of 1 stream, and 1 copy");
         assertThat(run(ADMIN, "consumers --json")).contains("\"failed\":1");
 
-        assertThat(run(ERASER, "erase customer-17 --wait"))
+        assertThat(run(ERASER, "erase --yes customer-17 --wait"))
                 .contains("The messages are gone")
                 .doesNotContain("did not answer");
 
         assertThat(run(ADMIN, "consumers --json")).contains("mailer").doesNotContain("failed");
-        assertThat(run(ERASER, "erase customer-17 --wait")).contains("Nothing is left", "The messages are gone");
+        assertThat(run(ERASER, "erase --yes customer-17 --wait")).contains("Nothing is left", "The messages are gone");
         run(BACKUP, "backup archive/");
         run(BACKUP, "copy archive/ clean/");
         assertThat(hasTheAddress(folder.resolve("archive"))).isTrue();
@@ -137,7 +138,7 @@ class ProtectedTrailIT {
         assertRefused();
         run(ADMIN, "promote " + secondaries.get(0).url());
 
-        String erased = run(ADMIN, "erase audit-* --json");
+        String erased = run(ADMIN, "erase --yes audit-* --json");
 
         assertThat(as(AUDITOR, VERIFY).output(1)).contains("1 entry was erased too early");
         run(AUDITOR, SEAL);

@@ -124,7 +124,7 @@ abstract class ReleasedSetupContract {
         new Program("sh", "-c", "cat archive/*.part | grep -aq personal")
                 .in(folder)
                 .output();
-        as("admin", "erase long").output();
+        as("admin", "erase long --yes").output();
 
         as("admin", "backup archive/").output();
         as("admin", "copy archive/ clean/").output();

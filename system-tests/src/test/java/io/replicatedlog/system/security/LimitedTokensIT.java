@@ -163,7 +163,7 @@ class LimitedTokensIT {
         assertThat(run(
                         0,
                         cluster.tokens.named("privacy", "log-eraser:consumer:*"),
-                        "log erase 'consumer:pack*' --until now"))
+                        "log erase 'consumer:pack*' --until now --yes"))
                 .containsSubsequence("positions of consumers", "messages of 1 stream) at", "Erased");
     }
 
@@ -171,7 +171,7 @@ class LimitedTokensIT {
     void shouldTellACommandWhatItLacks() throws Exception {
         String writer = cluster.tokens.named("mail", "log-writer:mail-*");
 
-        assertThat(run(1, writer, "log trim 1")).contains("the role log-trimmer or log-admin");
+        assertThat(run(1, writer, "log trim 1 --yes")).contains("the role log-trimmer or log-admin");
         assertThat(run(1, writer, "echo m | log append salary")).contains("the role log-writer:salary");
         assertThat(run(1, "", "log streams; log status").lines())
                 .hasSize(2)

@@ -169,7 +169,21 @@ public record Shell(
         return IntStream.of(IN, OUT, ERR).allMatch(isTerminal) && isOperator.getAsBoolean();
     }
 
-    /** Asks an operator at a terminal. A script is never asked, and agrees. */
+    /**
+     * Guards a deletion that cannot be undone. Call it before any work, so that a script fails on its first run, even if that
+     * run would have deleted nothing.
+     *
+     * @param isConfirmed whether the command has {@code --yes}
+     * @throws CommandFailure if it has not, and nobody can be asked
+     */
+    public void requireConsent(String command, boolean isConfirmed) {
+        if (!isConfirmed && !canAsk()) {
+            throw new CommandFailure(command + " cannot ask for confirmation in a script or without a terminal;"
+                    + " nothing was changed. Preview it with --dry-run, then add --yes");
+        }
+    }
+
+    /** Asks an operator at a terminal. A script is never asked, and agrees, unless {@link #requireConsent} has stopped it. */
     public boolean confirms(Supplier<String> question) throws IOException {
         if (!canAsk()) {
             return true;
