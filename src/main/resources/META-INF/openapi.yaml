@@ -1355,6 +1355,27 @@ paths:
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
+  /api/v1/ages:
+    get:
+      tags: [Log]
+      operationId: readAges
+      summary: Read the measured ages of the entries
+      description: >-
+        The first line has the log's id, an id that the node draws at each start, and its uptime in milliseconds. Each further line
+        has an age in milliseconds and an offset: all entries below the offset are at least that old. No wall clock affects these ages.
+      responses:
+        "200":
+          description: What this node has measured, or learned from the other members
+          content:
+            text/plain:
+              schema: { type: string }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
 components:
 
   securitySchemes:

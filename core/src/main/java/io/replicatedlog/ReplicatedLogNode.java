@@ -1,5 +1,8 @@
 package io.replicatedlog;
 
+import io.replicatedlog.age.AgesFile;
+import io.replicatedlog.aging.AgeExchange;
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.election.MemberReadiness;
@@ -72,6 +75,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * One node of the replicated log. Builds its parts and connects them:
@@ -95,6 +99,8 @@ public final class ReplicatedLogNode {
     private static final int SUMMARY_PERCENT_IF_IDLE = 70;
 
     private final Storage storage;
+    private final MeasuredAges ages;
+    private final AgeExchange ageExchange;
     private final Replica replica;
     private final PendingAppends pending;
     private final PrimaryLog primaryLog;
@@ -278,6 +284,14 @@ public final class ReplicatedLogNode {
         shown = new ShownRecords(log, readers, storage::storeCommitted);
         streams = newStreams(stores);
 
+        ages = newAges();
+        ageExchange = new AgeExchange(
+                self,
+                storage.identity(),
+                ages,
+                connections::peer,
+                runtime.threads().calls());
+
         replica = newReplica(stores.received(log), identity);
 
         pending = new PendingAppends(
@@ -346,7 +360,7 @@ public final class ReplicatedLogNode {
         logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
         erasures = new ErasureRequests(
-                shown, streams, intake, config.storage().erase().rules(), runtime.clock());
+                shown, streams, intake, config.storage().erase().rules(), ages, runtime.clock());
         summarizer = storage.disk()
                 .map(disk -> new Summarizer(
                         streams.summaries(),
@@ -358,14 +372,28 @@ public final class ReplicatedLogNode {
         eraser = new Eraser(
                 shown, streams, summarizer, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
 
-        MinimumAge minimumAge = new MinimumAge(config.storage().keep(), log, primaryLog, runtime.clock());
+        MinimumAge minimumAge = new MinimumAge(config.storage().keep(), log, ages);
         trims = new TrimRequests(log, intake, minimumAge, runtime.threads().disk());
         Retention.Limits kept = new Retention.Limits(
                 config.storage().retentionBytes(), config.storage().retentionMs());
-        retention = kept.isNone()
-                ? Optional.empty()
-                : Optional.of(new Retention(
-                        log, primaryLog, kept, minimumAge, storage.note(Retention.NOTE), runtime.clock()));
+        retention =
+                kept.isNone() ? Optional.empty() : Optional.of(new Retention(log, primaryLog, kept, minimumAge, ages));
+    }
+
+    /** Up to release 0.11.0, retention and each age of expiry had a note of their own. */
+    private MeasuredAges newAges() {
+        Stream<String> former = Stream.concat(
+                Stream.of("retention"),
+                config.storage().erase().rules().expire().stream()
+                        .map(rule -> "expiry-" + rule.age().ms()));
+        return new MeasuredAges(
+                new MeasuredAges.Source(
+                        storage.log(),
+                        storage.committed()::get,
+                        () -> storage.identity().load().currentEpoch().map(Epoch::logId)),
+                storage.note(AgesFile.NAME),
+                former.map(storage::note).toList(),
+                runtime.clock());
     }
 
     private NamedStreams newStreams(Stores stores) {
@@ -450,6 +478,7 @@ public final class ReplicatedLogNode {
                 new UsedKeys.Place(
                         keyIndex,
                         new KeyLimits(bounds.idempotencyEntries(), bounds.idempotencyMs()),
+                        ages,
                         runtime.threads().disk()),
                 new PrimaryLog.Settings(config.url(), bounds.maxWaitingAppends(), bounds.maxStreams()),
                 runtime.clock());
@@ -561,6 +590,7 @@ public final class ReplicatedLogNode {
         leadership.start();
         runtime.scheduler()
                 .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
+        repeatOnDisk(runtime.keysMs(), this::measureAges);
         retention.ifPresent(trim -> runtime.scheduler()
                 .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
         repeatOnDisk(
@@ -576,8 +606,13 @@ public final class ReplicatedLogNode {
         if (!rules.expire().isEmpty()) {
             repeatOnDisk(
                     runtime.retentionMs(),
-                    new Expiry(rules, storage, shown, primaryLog, erasures, runtime.clock())::run);
+                    new Expiry(rules, storage, shown, primaryLog, erasures, ages, runtime.clock())::run);
         }
+    }
+
+    private void measureAges() {
+        ages.observe();
+        ageExchange.run();
     }
 
     /** Summaries only make searches quicker, so they yield to clients, and to the index that a node needs to be ready. */
@@ -609,6 +644,11 @@ public final class ReplicatedLogNode {
     /** The records as clients may see them. */
     public ShownRecords shown() {
         return shown;
+    }
+
+    /** How old the entries are known to be. */
+    public MeasuredAges ages() {
+        return ages;
     }
 
     public TrimRequests trims() {
@@ -653,6 +693,7 @@ public final class ReplicatedLogNode {
         readers.close();
         int waiting = primaryLog.close();
         streams.close();
+        ages.store();
         return waiting;
     }
 

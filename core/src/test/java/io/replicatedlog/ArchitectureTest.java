@@ -22,17 +22,18 @@ class ArchitectureTest {
                 reading: fatal runtime time
                 summaries: fatal reading runtime time
                 streams: fatal reading runtime summaries time
-                idempotency: fatal reading runtime streams time
                 heartbeat: fatal protocol runtime time
                 speed: heartbeat protocol
                 storage: fatal protocol reading runtime settings time
+                aging: fatal protocol storage time
+                idempotency: aging fatal reading runtime streams time
                 secondary: fatal protocol reading storage time
                 primary: fatal heartbeat idempotency protocol reading runtime storage streams time tracing
                 consumers: fatal primary reading runtime streams summaries time
-                retention: fatal primary runtime settings storage time
-                erasure: fatal primary reading retention runtime settings storage streams summaries time
+                retention: aging fatal primary runtime settings
+                erasure: aging fatal primary reading runtime settings storage streams summaries time
                 election: fatal heartbeat primary protocol reading runtime secondary speed storage time
-                .: election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings storage streams summaries time tracing
+                .: aging election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings storage streams summaries time tracing
                 """);
     }
 

@@ -4,6 +4,7 @@ import static io.replicatedlog.peers.IdleConnections.MAX_IDLE_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
@@ -12,6 +13,7 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.Handover;
+import io.replicatedlog.protocol.LogPrefix;
 import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
@@ -375,6 +377,11 @@ final class ChannelPeer implements Peer {
     @Override
     public CompletionStage<ReadIndex> readIndex() {
         return single.readIndex();
+    }
+
+    @Override
+    public CompletionStage<Ages> ages(LogPrefix entries) {
+        return single.ages(entries);
     }
 
     @Override

@@ -137,6 +137,19 @@ public interface PeerClient extends AutoCloseable {
             @QueryParam("previousEpoch") long previousEpoch,
             @QueryParam("maxBytes") int maxBytes);
 
+    /**
+     * Fetches the ages that the node has measured for the entries below an offset.
+     *
+     * @param previousEpoch the epoch of the entry before the end
+     * @return as {@link io.replicatedlog.age.Ages#text}; empty if the node has other entries
+     * @throws jakarta.ws.rs.WebApplicationException if the status is an error; the caller closes its response
+     */
+    @GET
+    @Path("/ages")
+    @Produces(MediaType.TEXT_PLAIN)
+    String ages(
+            @QueryParam("log") UUID log, @QueryParam("end") long end, @QueryParam("previousEpoch") long previousEpoch);
+
     @Override
     void close();
 }

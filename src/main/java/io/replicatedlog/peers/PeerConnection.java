@@ -1,11 +1,13 @@
 package io.replicatedlog.peers;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Handover;
+import io.replicatedlog.protocol.LogPrefix;
 import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;
@@ -97,6 +99,12 @@ public final class PeerConnection implements Peer, AutoCloseable {
     @Override
     public CompletionStage<Records> committed(UUID log, long from, long previousEpoch, int maxBytes) {
         return parse(from, Tracing.untraced(() -> call(() -> client.committed(log, from, previousEpoch, maxBytes))));
+    }
+
+    @Override
+    public CompletionStage<Ages> ages(LogPrefix entries) {
+        return complete(Ages.parse(
+                Tracing.untraced(() -> call(() -> client.ages(entries.logId(), entries.end(), entries.epoch())))));
     }
 
     private static CompletionStage<Records> parse(long from, byte[] encoded) {

@@ -1,6 +1,7 @@
 package io.replicatedlog.wiring;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.configuration.ServerSettings;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
@@ -67,6 +68,12 @@ class NodeParts {
     @Singleton
     CommittedOffset committed() {
         return node.storage().committed();
+    }
+
+    @Produces
+    @Singleton
+    MeasuredAges ages() {
+        return node.ages();
     }
 
     @Produces

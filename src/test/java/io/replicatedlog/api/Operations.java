@@ -35,7 +35,8 @@ final class Operations {
     private static final Set<String> HIDDEN = Set.of(
             "POST /api/v1/internal/replicate " + Batch.MEDIA_TYPE,
             "GET /api/v1/internal/records ",
-            "GET /api/v1/internal/committed ");
+            "GET /api/v1/internal/committed ",
+            "GET /api/v1/internal/ages ");
 
     /** The path of the testing API, which is hidden from clients unless it is enabled. */
     private static final String TESTING_API = "/test";
@@ -54,6 +55,7 @@ final class Operations {
             GET /api/v1/streams/{name}: INVALID_STREAM STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             HEAD /api/v1/streams/{name}: INVALID_STREAM STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             GET /api/v1/backup: NOT_FOUND BEYOND_COMMITTED TRIMMED STORAGE_FAILED TOO_MANY_READERS PRIMARY_UNKNOWN
+            GET /api/v1/ages: NOT_FOUND STORAGE_FAILED
             GET /api/v1/messages: TOO_MANY_READERS STORAGE_FAILED TRIMMED PRIMARY_UNKNOWN
             GET /api/v1/entries: STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             HEAD /api/v1/entries: TOO_MANY_READERS PRIMARY_UNKNOWN TRIMMED

@@ -17,10 +17,11 @@ class ArchitectureTest {
     void shouldUseOnlyPackagesBelow() throws IOException {
         CodeRules.checkPackages(CLASSES, "store/src/main/java", """
                 log:
+                age:
                 calls:
                 search: log
                 identity: log
-                backup: calls identity log
+                backup: age calls identity log
                 """);
     }
 

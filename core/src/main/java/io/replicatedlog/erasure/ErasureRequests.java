@@ -1,6 +1,7 @@
 package io.replicatedlog.erasure;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.Append;
@@ -17,7 +18,6 @@ import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.time.Clock;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -49,6 +49,7 @@ public final class ErasureRequests {
     private final ShownRecords shown;
     private final Log log;
     private final StreamRules rules;
+    private final MeasuredAges ages;
     private final Selections selections;
     private final FailedCopies copies;
     private final LateCopies lateCopies;
@@ -75,10 +76,16 @@ public final class ErasureRequests {
     public record Preview(long messages, long streams, long copies, boolean isComplete) {}
 
     public ErasureRequests(
-            ShownRecords shown, NamedStreams streams, AppendIntake intake, StreamRules rules, Clock clock) {
+            ShownRecords shown,
+            NamedStreams streams,
+            AppendIntake intake,
+            StreamRules rules,
+            MeasuredAges ages,
+            Clock clock) {
         this.shown = shown;
         this.log = shown.log();
         this.rules = rules;
+        this.ages = ages;
         this.selections = new Selections(log, streams);
         this.copies = new FailedCopies(log, streams);
         this.intake = intake;
@@ -173,9 +180,9 @@ public final class ErasureRequests {
      * @param before supplies {@link Erasure#before}, once the primary is known to be established
      */
     private Checked checked(String streams, Optional<Instant> until, boolean mayBeTrimmed, LongSupplier before) {
-        requireUnprotectedOrExpired(streams, until);
         UUID logId = logId();
         Erasure erasure = new Erasure(streams, before.getAsLong());
+        requireUnprotectedOrExpired(streams, erasure.before());
         Checked checked = new Checked(
                 erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), logId);
         if (!(mayBeTrimmed && erasure.before() > 0) && checked.copied.isEmpty() && !selections.hasMessage(erasure, 0)) {
@@ -244,17 +251,14 @@ public final class ErasureRequests {
         });
     }
 
-    /** After a restore, expiry counts from zero. So an operator may erase the protected entries that are past their own rule. */
-    private void requireUnprotectedOrExpired(String streams, Optional<Instant> until) {
+    /** An operator may erase the protected entries that have reached the age of their own rule, as expiry soon would. */
+    private void requireUnprotectedOrExpired(String streams, long before) {
         Optional<StreamRules.Expire> rule = rules.expiryOfProtected(streams);
-        Optional<Instant> latest = rule.map(
-                own -> Instant.ofEpochMilli(clock.wallClockMs() - own.age().ms()));
-        if (until.isEmpty() || latest.isEmpty() || until.get().isAfter(latest.get())) {
+        if (rule.filter(own -> before <= ages.olderThan(own.age().ms())).isEmpty()) {
             requireUnprotected(
                     streams,
                     "The erasure of " + streams + " could select protected entries"
-                            + rule.map(own -> " that are younger than " + own.age() + " (\"until\" may be "
-                                            + latest.orElseThrow().truncatedTo(ChronoUnit.SECONDS) + " at the latest)")
+                            + rule.map(own -> " whose measured age is below " + own.age())
                                     .orElse(""));
         }
     }

@@ -1,10 +1,10 @@
 package io.replicatedlog.erasure;
 
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.reading.ShownRecords;
-import io.replicatedlog.retention.MeasuredAge;
 import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.settings.StreamRules.Expire;
 import io.replicatedlog.storage.Storage;
@@ -16,7 +16,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Appends an erasure whenever messages of some streams have reached their {@linkplain MeasuredAge measured age}, also if only an archive
+ * Appends an erasure whenever messages of some streams have reached their {@linkplain MeasuredAges measured age}, also if only an archive
  * still has them.
  *
  * <p>Not thread-safe: run regularly, by one thread at a time, on primaries and secondaries.
@@ -34,9 +34,7 @@ public final class Expiry {
     private final ErasureRequests requests;
     private final Clock clock;
     private final UnexpiredMessages unexpired;
-
-    /** By the age in milliseconds. */
-    private final Map<Long, MeasuredAge> ages = new HashMap<>();
+    private final MeasuredAges ages;
 
     /** By selection, the time of its next erasure. */
     private final Map<String, Long> dueMs = new HashMap<>();
@@ -49,6 +47,7 @@ public final class Expiry {
             ShownRecords shown,
             PrimaryLog primary,
             ErasureRequests requests,
+            MeasuredAges ages,
             Clock clock) {
         this.rules = rules;
         this.log = storage.log();
@@ -56,14 +55,10 @@ public final class Expiry {
         this.requests = requests;
         this.clock = clock;
         this.unexpired = new UnexpiredMessages(rules, shown, storage.note("expiry-messages"), clock);
-        rules.expire()
-                .forEach(rule -> ages.computeIfAbsent(
-                        rule.age().ms(),
-                        ageMs -> new MeasuredAge(log, primary, ageMs, storage.note("expiry-" + ageMs), clock)));
+        this.ages = ages;
     }
 
     public void run() {
-        ages.values().forEach(MeasuredAge::observe);
         try {
             primary.logId().ifPresent(unexpired::follow);
             unexpired.selections().forEach(this::expire);
@@ -79,7 +74,7 @@ public final class Expiry {
     /** The messages are forgotten only once their erasure is committed. So an erasure that is lost is repeated. */
     private void expire(String selection) {
         Expire rule = rules.ruleOf(selection).orElseThrow();
-        Erasure erasure = new Erasure(selection, ages.get(rule.age().ms()).expiredBefore());
+        Erasure erasure = new Erasure(selection, ages.olderThan(rule.age().ms()));
         boolean hasExpiredSpan = unexpired.joinBelow(selection, erasure.before());
         long first = unexpired.first(selection);
         if (!primary.isEstablished()

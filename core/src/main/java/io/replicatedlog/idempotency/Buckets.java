@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * "f" run bucket    a Bloom filter, in which each key sets five bits of one word
- * "u" run bucket    the number of keys, and the three numbers of each {@link KeyUse}
+ * "u" run bucket    the number of keys, and the two numbers of each {@link KeyUse}; release 0.11.0 wrote a third one
  * </pre>
  *
  * <p>Nearly every look-up ends at a filter, so filters stay on the heap up to a limit. Thread-safe.
@@ -31,7 +31,7 @@ final class Buckets {
     private static final int KEYS_PER_WORD = 4;
 
     private static final int BITS_PER_KEY = 5;
-    private static final int USE_BYTES = 3 * Long.BYTES;
+    private static final int USE_BYTES = 2 * Long.BYTES;
 
     /** A run keeps its filters on the heap if all cached runs together have at most so many buckets, of about 1 kB each. */
     private static final long MAX_CACHED_BUCKETS = 32_000;
@@ -115,9 +115,10 @@ final class Buckets {
 
     List<KeyUse> read(KeyRun run, int bucket) {
         ByteBuffer in = value(USES, run, bucket);
-        List<KeyUse> uses = new ArrayList<>(in.getInt());
-        while (in.hasRemaining()) {
-            uses.add(new KeyUse(in.getLong(), in.getLong(), in.getLong()));
+        int count = in.getInt();
+        List<KeyUse> uses = new ArrayList<>(count);
+        for (int at = in.position(); at < in.limit(); at += in.remaining() / count) {
+            uses.add(new KeyUse(in.getLong(at), in.getLong(at + Long.BYTES)));
         }
         return uses;
     }
@@ -143,7 +144,7 @@ final class Buckets {
                     ByteBuffer.allocate(Integer.BYTES + own.size() * USE_BYTES).putInt(own.size());
             for (KeyUse use : own) {
                 filter[wordOf(use.hash(), filter.length)] |= bitsOf(use.hash());
-                out.putLong(use.hash()).putLong(use.last()).putLong(use.atMs());
+                out.putLong(use.hash()).putLong(use.last());
             }
             ByteBuffer words = ByteBuffer.allocate(filter.length * Long.BYTES);
             words.asLongBuffer().put(filter);

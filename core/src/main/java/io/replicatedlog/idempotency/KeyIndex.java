@@ -7,7 +7,6 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.LogPages;
-import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.streams.DamagedStoreException;
 import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.time.Clock;
@@ -28,9 +27,6 @@ import java.util.logging.Logger;
  * The keys of the committed entries: the newest on the heap, the others in {@link KeyRuns}. An index that is missing, damaged or of another
  * log is built again. Methods throw a {@link StorageException} if the log or the store cannot be used.
  *
- * <p>A key ages on the monotonic clock. Its age when it is read, or when the node starts, is limited by both the wall clock and the other
- * timestamps, so no single wrong clock ends a key early.
- *
  * <p>Thread-safe. Changes are made in short steps under {@link #changing}, for which look-ups rarely wait.
  */
 final class KeyIndex {
@@ -47,11 +43,6 @@ final class KeyIndex {
     private final Log log;
     private final KeyRuns runs;
     private final KeyLimits limits;
-    private final Clock clock;
-
-    /** The wall clock less the monotonic clock, when this node started. */
-    private final long startDifferenceMs;
-
     private final RetryPause rebuilds;
     private final RetryPause writes;
     private final RetryPause reads;
@@ -65,9 +56,6 @@ final class KeyIndex {
     /** The index has the keys up to here; {@code null} until the store is read, and while it is damaged. */
     private volatile Mark mark;
 
-    /** The times in the index less those of the monotonic clock, which starts anew with each process. */
-    private volatile long shiftMs;
-
     /** Raised before the index loses its keys, so that a look-up notices it. */
     private volatile long lives;
 
@@ -76,11 +64,6 @@ final class KeyIndex {
 
     private long unsavedBytes;
 
-    /** The last entry of the log when it was last read, and its timestamp. */
-    private long newestOffset = -1;
-
-    private long newestMs;
-
     /** The failure of the last write; {@code null} after a success. */
     private volatile StorageException unwritable;
 
@@ -88,8 +71,9 @@ final class KeyIndex {
      * The log whose keys these are.
      *
      * @param logId empty while it is unknown
+     * @param expired the keys of the entries below this offset have reached their age
      */
-    record Source(Log log, LongSupplier committed, Supplier<Optional<UUID>> logId) {}
+    record Source(Log log, LongSupplier committed, Supplier<Optional<UUID>> logId, LongSupplier expired) {}
 
     /**
      * The result of a look-up.
@@ -104,8 +88,6 @@ final class KeyIndex {
         this.log = source.log();
         this.runs = new KeyRuns(store, limits.inMemory());
         this.limits = limits;
-        this.clock = clock;
-        this.startDifferenceMs = clock.wallClockMs() - clock.nowMs();
         this.rebuilds = new RetryPause(clock, 0, MAX_REBUILD_PAUSE_MS);
         this.writes = new RetryPause(clock, 0, MAX_PAUSE_MS);
         this.reads = new RetryPause(clock, 0, MAX_PAUSE_MS);
@@ -150,7 +132,7 @@ final class KeyIndex {
         }
         KeyUse use = unsaved.get(hash);
         use = use == null ? runs.find(hash) : use;
-        Found found = new Found(use == null ? null : use.shifted(-shiftMs), runs.knownFrom(), before.end());
+        Found found = new Found(use, runs.knownFrom(), before.end());
         return lives == lifeBefore ? Optional.of(found) : Optional.empty();
     }
 
@@ -188,9 +170,8 @@ final class KeyIndex {
 
     /** Makes one step of a deletion or a merge, or tries a failing store again; returns whether more may be needed. */
     boolean tidy() {
-        long oldestMs = clock.nowMs() - limits.ageMs();
         return step(() -> tryToWrite(() -> unwritable == null
-                ? runs.tidy(run -> run.newestMs() - shiftMs < oldestMs || run.end() <= log.start())
+                ? runs.tidy(Math.max(log.start(), source.expired().getAsLong()))
                 : save()));
     }
 
@@ -209,32 +190,15 @@ final class KeyIndex {
     }
 
     private void learn(Records page) {
-        long presentMs = presentMs();
-        long nowMs = clock.nowMs() + shiftMs;
-        long latestMs = mark.latestMs();
-        long atMs = mark.atMs();
         for (long offset = page.first(); offset < page.end(); offset++) {
             Entry entry = page.headerAt(offset);
-            latestMs = Math.max(latestMs, entry.timestamp());
-            atMs = nowMs - Math.max(0, presentMs - latestMs);
             if (!entry.key().isEmpty() && !entry.isContinued()) {
                 long hash = Entry.keyHash(entry.key());
-                unsaved.put(hash, new KeyUse(hash, offset, atMs));
+                unsaved.put(hash, new KeyUse(hash, offset));
             }
         }
         unsavedBytes += page.sizeInBytes();
-        mark = new Mark(mark.logId(), page.end(), page.epochAt(page.end() - 1), latestMs, atMs);
-    }
-
-    /** The lowest of three times: a wall clock that jumps ahead while this node runs makes no key older, and neither does one alone. */
-    private long presentMs() {
-        long last = Math.max(log.start(), log.end() - 1);
-        if (last != newestOffset) {
-            Records newest = log.read(last, 1, 1);
-            newestMs = newest.isEmpty() ? 0 : newest.timestampAt(last);
-            newestOffset = newest.isEmpty() ? -1 : last;
-        }
-        return Math.min(newestMs, Math.min(clock.wallClockMs(), clock.nowMs() + startDifferenceMs));
+        mark = new Mark(mark.logId(), page.end(), page.epochAt(page.end() - 1));
     }
 
     /** While the store fails, the keys stay on the heap, up to their limit. */
@@ -275,10 +239,7 @@ final class KeyIndex {
             return false;
         }
         if (mark == null && !isDamaged) {
-            runs.load().filter(stored -> fits(stored, logId.get())).ifPresent(stored -> {
-                shiftMs = stored.atMs() - clock.nowMs() + Math.max(0, presentMs() - stored.latestMs());
-                mark = stored;
-            });
+            mark = runs.load().filter(stored -> fits(stored, logId.get())).orElse(null);
         }
         if (mark == null || !fits(mark, logId.get())) {
             startOver(logId.get());
@@ -289,12 +250,16 @@ final class KeyIndex {
     /** Asks for the epoch first, which fails if the log is damaged and its offsets mean nothing. */
     private boolean fits(Mark place, UUID logId) {
         return place.epoch() == log.epochBefore(place.end())
-                && place.end() >= log.start()
+                && place.end() >= firstNeeded()
                 && place.end() <= log.end()
                 && place.logId().equals(logId);
     }
 
-    /** Skips the entries whose keys have expired. A wrong clock can mislead that search, so it never skips the newest ones. */
+    /** Entries whose keys have expired are skipped, except the newest, which may answer an old {@code Idempotency-Since}. */
+    private long firstNeeded() {
+        return Math.max(log.start(), Math.min(source.expired().getAsLong(), wanted() - limits.inMemory()));
+    }
+
     private void startOver(UUID logId) {
         if (isDamaged && !rebuilds.isOver()) {
             throw StorageException.failed(
@@ -302,9 +267,8 @@ final class KeyIndex {
                     new IOException("it was damaged repeatedly"));
         }
         forget();
-        long newest = Math.max(log.start(), wanted() - limits.inMemory());
-        long start = new TimeRange(presentMs() - limits.ageMs(), Long.MAX_VALUE).from(log, log.start(), newest);
-        Mark empty = new Mark(logId, start, log.epochBefore(start), 0, 0);
+        long start = firstNeeded();
+        Mark empty = new Mark(logId, start, log.epochBefore(start));
         runs.clear(empty);
         isDamaged = false;
         mark = empty;
@@ -322,7 +286,6 @@ final class KeyIndex {
 
     private void forget() {
         mark = null;
-        newestOffset = -1;
         lives = lives + 1;
         unsaved = new ConcurrentHashMap<>();
         unsavedBytes = 0;

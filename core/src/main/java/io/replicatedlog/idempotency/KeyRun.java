@@ -9,9 +9,8 @@ package io.replicatedlog.idempotency;
  * @param from the first bucket in the store
  * @param until the bucket after the last one in the store
  * @param end all its entries are below this offset, and those of later runs are not
- * @param newestMs the highest {@link KeyUse#atMs}
  */
-record KeyRun(long id, int bits, int from, int until, long end, long newestMs) {
+record KeyRun(long id, int bits, int from, int until, long end) {
 
     int buckets() {
         return 1 << bits;
@@ -35,6 +34,6 @@ record KeyRun(long id, int bits, int from, int until, long end, long newestMs) {
     }
 
     KeyRun withBuckets(int newFrom, int newUntil) {
-        return new KeyRun(id, bits, newFrom, newUntil, end, newestMs);
+        return new KeyRun(id, bits, newFrom, newUntil, end);
     }
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The keys in the store. Four runs of one size merge into one, so the number of runs grows only with the logarithm of the number of keys. A
@@ -88,8 +87,7 @@ final class KeyRuns {
         Map<String, byte[]> changes = new TreeMap<>();
         List<KeyRun> runs = new ArrayList<>(saved.runs());
         if (!uses.isEmpty()) {
-            long newestMs = uses.stream().mapToLong(KeyUse::atMs).max().orElseThrow();
-            KeyRun run = new KeyRun(saved.nextId(), firstBits, 0, 1 << firstBits, mark.end(), newestMs);
+            KeyRun run = new KeyRun(saved.nextId(), firstBits, 0, 1 << firstBits, mark.end());
             Buckets.put(changes, run, 0, run.buckets(), uses);
             runs.add(run);
         }
@@ -99,12 +97,12 @@ final class KeyRuns {
     /**
      * Makes one step of a deletion or a merge. Small runs come first, so that a long merge lets none pile up.
      *
-     * @param isOver whether no key of a run counts any more
+     * @param living no key of an entry below this offset counts any more
      * @return false if there is nothing to do
      */
-    boolean tidy(Predicate<KeyRun> isOver) {
+    boolean tidy(long living) {
         Optional<KeyRun> over = saved.runs().stream()
-                .filter(run -> !run.isGrowing() && targetOf(run).isEmpty() && (run.from() > 0 || isOver.test(run)))
+                .filter(run -> !run.isGrowing() && targetOf(run).isEmpty() && (run.from() > 0 || run.end() <= living))
                 .findFirst();
         if (over.isPresent()) {
             delete(over.get());
@@ -142,14 +140,12 @@ final class KeyRuns {
                 || saved.runs().stream().anyMatch(run -> run.bits() == bits && run.from() > 0)) {
             return Optional.empty();
         }
-        long newestMs = sources.stream().mapToLong(KeyRun::newestMs).max().orElseThrow();
         return Optional.of(new KeyRun(
                 saved.nextId(),
                 bits + MERGE_BITS,
                 0,
                 0,
-                sources.get(MERGED_RUNS - 1).end(),
-                newestMs));
+                sources.get(MERGED_RUNS - 1).end()));
     }
 
     private void merge(KeyRun target) {

@@ -15,20 +15,21 @@ import java.util.UUID;
  */
 record SavedKeys(Mark mark, long knownFrom, long nextId, List<KeyRun> runs) {
 
-    /** Of the keys and values. An index of another version is built again. */
-    private static final byte VERSION = 1;
+    /** Of the keys and values. An index of an unknown version is built again. */
+    private static final byte VERSION = 2;
 
-    private static final int HEAD_BYTES = 1 + 8 * Long.BYTES;
-    private static final int RUN_BYTES = 3 * Long.BYTES + 3 * Integer.BYTES;
+    /** Of release 0.11.0. Its mark, runs and keys also have times, which are skipped. */
+    private static final byte VERSION_WITH_TIMES = 1;
+
+    private static final int HEAD_BYTES = 1 + 6 * Long.BYTES;
+    private static final int RUN_BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
 
     /**
-     * A place in a log, with its time.
+     * A place in a log.
      *
      * @param epoch of the entry before the end
-     * @param latestMs the highest timestamp below the end. An entry with a lower one is from a clock that was behind
-     * @param atMs the {@link KeyUse#atMs} of that timestamp
      */
-    record Mark(UUID logId, long end, long epoch, long latestMs, long atMs) {}
+    record Mark(UUID logId, long end, long epoch) {}
 
     static SavedKeys empty(Mark mark) {
         return new SavedKeys(mark, mark.end(), 0, List.of());
@@ -41,30 +42,30 @@ record SavedKeys(Mark mark, long knownFrom, long nextId, List<KeyRun> runs) {
                 .putLong(mark.logId().getLeastSignificantBits())
                 .putLong(mark.end())
                 .putLong(mark.epoch())
-                .putLong(mark.latestMs())
-                .putLong(mark.atMs())
                 .putLong(knownFrom)
                 .putLong(nextId);
         for (KeyRun run : runs) {
             out.putLong(run.id()).putInt(run.bits()).putInt(run.from()).putInt(run.until());
-            out.putLong(run.end()).putLong(run.newestMs());
+            out.putLong(run.end());
         }
         return out.array();
     }
 
     /** @param bytes {@code null} for none */
     static Optional<SavedKeys> decode(byte[] bytes) {
-        if (bytes == null || bytes[0] != VERSION) {
+        if (bytes == null || bytes[0] != VERSION && bytes[0] != VERSION_WITH_TIMES) {
             return Optional.empty();
         }
         ByteBuffer in = ByteBuffer.wrap(bytes).position(1);
-        Mark mark =
-                new Mark(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        int timeBytes = bytes[0] == VERSION_WITH_TIMES ? Long.BYTES : 0;
+        Mark mark = new Mark(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong());
+        in.position(in.position() + 2 * timeBytes);
         long knownFrom = in.getLong();
         long nextId = in.getLong();
         List<KeyRun> runs = new ArrayList<>();
         while (in.hasRemaining()) {
-            runs.add(new KeyRun(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getLong(), in.getLong()));
+            runs.add(new KeyRun(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getLong()));
+            in.position(in.position() + timeBytes);
         }
         return Optional.of(new SavedKeys(mark, knownFrom, nextId, List.copyOf(runs)));
     }

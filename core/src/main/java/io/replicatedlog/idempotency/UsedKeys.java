@@ -3,6 +3,7 @@ package io.replicatedlog.idempotency;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.idempotency.KeyIndex.Found;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
@@ -23,8 +24,8 @@ import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
- * Decides whether an append retries an earlier one. A key counts for its whole time, however many entries follow, unless its entries are
- * trimmed. The {@link KeyIndex} has the keys of committed entries, and this class adds those that the primary has appended since. While some
+ * Decides whether an append retries an earlier one. A key counts until its entries have reached their {@linkplain MeasuredAges measured
+ * age} or are trimmed, however many entries follow. The {@link KeyIndex} has the keys of committed entries, and this class adds those that the primary has appended since. While some
  * keys are unavailable, an append with a key is rejected.
  *
  * <p>An append first {@linkplain #lookUp looks up} its key, which may wait for the disk. The methods that say so are guarded by the monitor
@@ -49,6 +50,7 @@ public final class UsedKeys {
     private final SortedStore store;
     private final KeyIndex index;
     private final KeyLimits limits;
+    private final LongSupplier expired;
     private final Clock clock;
     private final WakeableTask following;
     private final RetryPause warnings;
@@ -88,7 +90,7 @@ public final class UsedKeys {
      *
      * @param executor may wait for the disk
      */
-    public record Place(SortedStore store, KeyLimits limits, Executor executor) {}
+    public record Place(SortedStore store, KeyLimits limits, MeasuredAges ages, Executor executor) {}
 
     /** @param logId empty while it is unknown */
     public UsedKeys(Log log, LongSupplier committed, Supplier<Optional<UUID>> logId, Place place, Clock clock) {
@@ -97,7 +99,8 @@ public final class UsedKeys {
         this.store = place.store();
         this.limits = place.limits();
         this.clock = clock;
-        this.index = new KeyIndex(new KeyIndex.Source(log, committed, logId), store, limits, clock);
+        this.expired = () -> place.ages().olderThan(limits.ageMs());
+        this.index = new KeyIndex(new KeyIndex.Source(log, committed, logId, expired), store, limits, clock);
         this.following = new WakeableTask(place.executor(), () -> attempt(this::extendAndTidy));
         this.warnings = new RetryPause(clock, 0, MAX_WARNING_PAUSE_MS);
     }
@@ -180,7 +183,7 @@ public final class UsedKeys {
         Optional<Found> found = turn % 2 == 0 ? Optional.empty() : find(hash, turn);
         found = found.map(indexed -> new Found(KeyUse.later(own, indexed.use()), indexed.knownFrom(), indexed.end()));
         Optional<EarlierAppend> earlier = found.map(Found::use)
-                .filter(use -> clock.nowMs() - use.atMs() <= limits.ageMs())
+                .filter(use -> use.last() >= expired.getAsLong())
                 .flatMap(use -> EarlierAppend.read(log, use.last(), append));
         return new Lookup(append, hash, turn, found, earlier);
     }
@@ -276,7 +279,7 @@ public final class UsedKeys {
 
     /** Adds the key of a new append. Under the monitor. */
     public void add(Lookup lookup, long last) {
-        appended.put(lookup.hash(), new KeyUse(lookup.hash(), last, clock.nowMs()));
+        appended.put(lookup.hash(), new KeyUse(lookup.hash(), last));
         if (appended.size() > enough) {
             dropIndexed();
             enough = Math.min(ENOUGH, limits.inMemory()) + appended.size() * 3 / 2;

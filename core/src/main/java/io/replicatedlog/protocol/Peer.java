@@ -1,5 +1,6 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.Records;
 import java.util.UUID;
@@ -74,6 +75,9 @@ public interface Peer {
      *     {@link MismatchException} if its log starts later, or lacks the preceding entry
      */
     CompletionStage<Records> committed(UUID log, long from, long previousEpoch, int maxBytes);
+
+    /** Fetches the ages that the node has measured for these entries; none if it lacks them. */
+    CompletionStage<Ages> ages(LogPrefix entries);
 
     /** Aborts the calls that are under way; they fail. */
     void abort();

@@ -3,7 +3,7 @@ package io.replicatedlog.retention;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
-import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
@@ -12,26 +12,20 @@ import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.settings.Keep;
-import io.replicatedlog.storage.Note;
-import io.replicatedlog.time.Clock;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.logging.Logger;
 
 /**
- * Trims the primary's log to its configured size and age: removes the oldest entries while the log is too large or they
- * have {@linkplain ExpiredEntries expired}. Only committed entries are trimmed, none that a backup holds,
- * and none below the {@link MinimumAge}. Each of them is read once, page by
- * page.
+ * Trims the primary's log to its configured size and age: removes the oldest entries while the log is too large or they have reached
+ * their {@linkplain MeasuredAges measured age}. Only committed entries are trimmed, none that a backup holds, and none below the
+ * {@link MinimumAge}.
  *
  * <p>Not thread-safe: run regularly, by one thread at a time, on primaries and secondaries.
  */
 public final class Retention {
 
     private static final Logger LOG = Logger.getLogger(Retention.class.getName());
-
-    /** The name of the note that {@link ExpiredEntries} needs. */
-    public static final String NOTE = "retention";
 
     private static final int PAGE_ENTRIES = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
@@ -41,8 +35,8 @@ public final class Retention {
 
     private final Log log;
     private final PrimaryLog primary;
-    private final OptionalLong keptBytes;
-    private final Optional<ExpiredEntries> expired;
+    private final Limits limits;
+    private final MeasuredAges ages;
     private final MinimumAge age;
 
     /** True once the warning is logged that the minimum age keeps more than the size allows. */
@@ -64,15 +58,12 @@ public final class Retention {
         }
     }
 
-    /** @param note stores measured times across restarts */
-    public Retention(Log log, PrimaryLog primary, Limits limits, MinimumAge age, Note note, Clock clock) {
+    public Retention(Log log, PrimaryLog primary, Limits limits, MinimumAge age, MeasuredAges ages) {
         this.age = age;
         this.log = log;
         this.primary = primary;
-        this.keptBytes = limits.bytes();
-        this.expired = limits.ms().isPresent()
-                ? Optional.of(new ExpiredEntries(log, primary, limits.ms().getAsLong(), note, clock))
-                : Optional.empty();
+        this.limits = limits;
+        this.ages = ages;
     }
 
     /**
@@ -80,21 +71,21 @@ public final class Retention {
      * again.
      */
     public void run() {
-        expired.ifPresent(ExpiredEntries::observe);
-        Optional<Epoch> currentEpoch = primary.currentEpoch().filter(any -> primary.isEstablished());
-        if (currentEpoch.isEmpty()) {
+        if (!primary.isEstablished()) {
             return;
         }
         try {
-            long excess = keptBytes.isPresent() ? endOfExcess(log.sizeInBytes() - keptBytes.getAsLong()) : 0;
-            MinimumAge.Allowed old = age.allowed(
-                    Math.max(excess, expired.isPresent() ? expired.get().end(currentEpoch.get()) : 0));
-            if (old.isFinal() && old.offset() < excess && !isExcessReported) {
+            long excess = limits.bytes().isPresent()
+                    ? endOfExcess(log.sizeInBytes() - limits.bytes().getAsLong())
+                    : 0;
+            long expired = limits.ms().isPresent() ? ages.olderThan(limits.ms().getAsLong()) : 0;
+            long old = age.allowed(Math.max(excess, Math.min(expired, primary.committed())));
+            if (old < excess && !isExcessReported) {
                 isExcessReported = true;
                 LOG.warning("The log exceeds replicatedlog.retention-bytes, because "
                         + Keep.describe(age.keep().orElseThrow()) + " keeps its entries");
             }
-            log.holds().trim(old.offset(), allowed -> {
+            log.holds().trim(old, allowed -> {
                 primary.trim(allowed);
                 LOG.fine(() -> "Retention trimmed the log; it now starts at offset " + allowed);
             });

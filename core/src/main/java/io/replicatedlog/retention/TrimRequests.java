@@ -70,15 +70,9 @@ public final class TrimRequests {
         if (before > committed) {
             throw RequestRefusedException.notCommitted(committed, "be trimmed up to offset " + before);
         }
-        MinimumAge.Allowed allowed = age.allowed(before);
-        if (!allowed.isFinal()) {
-            throw new RequestRefusedException(
-                    Reason.READ_ONLY,
-                    "The primary has checked the ages of the entries up to offset " + allowed.offset()
-                            + ", and nothing is deleted yet; repeat the trim to continue");
-        }
-        if (allowed.offset() < before) {
-            throw new TooYoungException(age.keep().map(Keep::describe).orElseThrow(), before, allowed.offset());
+        long allowed = age.allowed(before);
+        if (allowed < before) {
+            throw new TooYoungException(age.keep().map(Keep::describe).orElseThrow(), before, allowed);
         }
         return new Checked(logId, log.start(), before);
     }

@@ -8,6 +8,7 @@ import static io.replicatedlog.log.SampleRecords.append;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.aging.SampleAges;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
@@ -125,7 +126,7 @@ final class SampleNode {
                 pending,
                 new PendingReads(100, Runnable::run),
                 SampleStreams.of(log, committed),
-                new UsedKeys.Place(new MemoryStore(), new KeyLimits(100, 100_000), Runnable::run),
+                new UsedKeys.Place(new MemoryStore(), new KeyLimits(100, 100_000), SampleAges.none(), Runnable::run),
                 new PrimaryLog.Settings(self.url(), 100, SampleStreams.MOST),
                 time);
         replica = new Replica(

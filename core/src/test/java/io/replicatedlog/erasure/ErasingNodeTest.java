@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.backup.Restore;
 import io.replicatedlog.erasure.ErasureRequests.Preview;
 import io.replicatedlog.log.Entry;
@@ -13,6 +14,7 @@ import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.InDoubtException;
+import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
@@ -20,6 +22,7 @@ import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.BackupStream;
+import io.replicatedlog.storage.Note;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.time.ManualTime;
@@ -318,7 +321,14 @@ class ErasingNodeTest extends LoneNode {
         ManualTime clock = new ManualTime();
         settings.put("replicatedlog.expire", "mail=1h");
         StreamRules rules = StreamRules.read(name -> Optional.ofNullable(settings.get(name)));
-        Expiry expiry = new Expiry(rules, node.storage(), node.shown(), node.primaryLog(), node.erasures(), clock);
+        PrimaryLog primary = node.primaryLog();
+        MeasuredAges ages = new MeasuredAges(
+                new MeasuredAges.Source(node.storage().log(), primary::committed, primary::logId),
+                Note.inMemory(),
+                List.of(),
+                clock);
+        ages.observe();
+        Expiry expiry = new Expiry(rules, node.storage(), node.shown(), primary, node.erasures(), ages, clock);
 
         for (int run = 0; run < 3; run++) {
             expiry.run();

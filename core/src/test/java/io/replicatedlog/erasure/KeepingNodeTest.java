@@ -30,6 +30,10 @@ class KeepingNodeTest extends LoneNode {
 
     private static final String KEEP = "replicatedlog.keep";
     private static final long MINUTE_MS = 60_000;
+
+    /** Within this time, a node starts to measure the age of a new entry. */
+    private static final long SEEN_MS = 1_000;
+
     private static final long YEAR_MS = 366 * 24 * 60 * MINUTE_MS;
 
     private final SimulatedDisk disk = new SimulatedDisk(200_000);
@@ -66,7 +70,7 @@ class KeepingNodeTest extends LoneNode {
         start("60s");
         append("order-1", "old");
         append("order-1", "old, too");
-        time.advance(MINUTE_MS);
+        time.advance(MINUTE_MS + SEEN_MS);
         append("order-2", "young");
 
         assertAllowedOnly(2, 3);
@@ -110,6 +114,19 @@ class KeepingNodeTest extends LoneNode {
         time.setWallClock(time.wallClockMs() + YEAR_MS);
 
         assertAllowedOnly(0, 1);
+    }
+
+    @Test
+    void shouldNotBelieveAClockThatIsAheadAfterARestart() {
+        settings.put("replicatedlog.retention", "120s");
+        start("60s");
+        append("order-1", "young");
+        time.setWallClock(time.wallClockMs() + 110_000);
+        start();
+        time.advance(20_000);
+
+        assertAllowedOnly(0, 1);
+        assertThat(node.storage().log().start()).isZero();
     }
 
     @Test
@@ -181,7 +198,7 @@ class KeepingNodeTest extends LoneNode {
                     }
                 })
                 .isInstanceOf(LogFullException.class);
-        time.advance(MINUTE_MS);
+        time.advance(MINUTE_MS + SEEN_MS);
         long end = node.storage().log().end();
 
         assertThat(trim(50)).isEqualTo(new TrimRequests.Done(50, OptionalLong.of(end)));
@@ -193,7 +210,7 @@ class KeepingNodeTest extends LoneNode {
         settings.put("replicatedlog.expire", "l*=1s");
         start("60s");
         append("order-1", "old");
-        time.advance(MINUTE_MS);
+        time.advance(MINUTE_MS + SEEN_MS);
         append("order-1", "young");
         long recorded = trim(1).recorded().orElseThrow();
 
@@ -236,31 +253,37 @@ class KeepingNodeTest extends LoneNode {
         assertThat(node.storage().lastBackup()).isEmpty();
     }
 
-    /** As after a restore, the node has not measured the age of the entries. */
+    /** The entry is 8 minutes old by measurement, and ten years by the clock. Without its task, expiry is not first. */
     @ParameterizedTest
     @CsvSource({
-        "audit-*=7y, audit-*, 7, true",
-        "audit-*=7y, audit-1, 7, true",
-        "audit-*=7y, a*, 7, true",
-        "audit-*=7y, audit-*, 6, false",
-        "a*=7y, audit-*, 9, false",
-        "audit-1=7y, audit-*, 9, false",
-        "'audit-*=7y,audit-1*=9y', audit-*, 9, true",
-        "'audit-*=9y,audit-1*=7y', audit-*, 7, false",
-        "'audit-*=7y,a*=9y', a*, 7, true",
-        "'a*=7y,audit-1=7y', a*, 9, false",
-        "'audit-*=7y,audit-1*=9y', audit-*, 7, false",
-        "'audit-*=7y,audit-2*=9y', audit-1, 7, true"
+        "audit-*=420s, audit-*, true",
+        "audit-*=420s, audit-1, true",
+        "audit-*=420s, a*, true",
+        "audit-*=540s, audit-*, false",
+        "audit-*=7y, audit-*, false",
+        "a*=420s, audit-*, false",
+        "audit-1=420s, audit-*, false",
+        "'audit-*=60s,audit-1*=420s', audit-*, true",
+        "'audit-*=540s,audit-1*=420s', audit-*, false",
+        "'audit-*=420s,a*=540s', a*, true",
+        "'a*=420s,audit-1=420s', a*, false",
+        "'audit-*=420s,audit-1*=540s', audit-*, false",
+        "'audit-*=420s,audit-2*=540s', audit-1, true"
     })
     void shouldEraseProtectedEntriesOnlyIfTheyAreOlderThanTheirOwnRule(
-            String expire, String streams, int years, boolean isErased) {
+            String expire, String streams, boolean isErased) {
         settings.put("replicatedlog.protect", "audit-*");
-        settings.put("replicatedlog.expire", expire);
         start();
         append("audit-1", "old");
+        time.advance(8 * MINUTE_MS);
         time.setWallClock(time.wallClockMs() + 10 * YEAR_MS);
         append("audit-1", "young");
-        Optional<Instant> until = Optional.of(Instant.ofEpochMilli(time.wallClockMs() - years * YEAR_MS));
+        node.ages().store();
+        settings.put("replicatedlog.expire", expire);
+        build();
+        node.leadership().start();
+        time.advance(5_000);
+        Optional<Instant> until = Optional.of(Instant.ofEpochMilli(time.wallClockMs() - 9 * YEAR_MS));
 
         assertRefused(Reason.CANNOT_ERASE, () -> erase(streams));
         if (isErased) {

@@ -35,7 +35,7 @@ class KeyAgeTest {
         node.time.setWallClock(node.time.wallClockMs() - 5 * DAY_MS);
         assertThat(append("early")).isZero();
 
-        node.time.advance(HOUR_MS);
+        node.time.advance(HOUR_MS - 1);
         assertThat(append("early")).isZero();
         node.time.advance(1);
         assertThat(append("early")).as("an hour has passed").isEqualTo(1);
@@ -58,7 +58,7 @@ class KeyAgeTest {
         assertThat(append("early")).isZero();
         assertThat(append("ahead")).isEqualTo(1);
         assertThat(append("late")).isEqualTo(2);
-        node.time.advance(HOUR_MS);
+        node.time.advance(HOUR_MS - 1);
         assertThat(append("ahead")).as("the key counts as new").isEqualTo(1);
         node.time.advance(1);
         assertThat(append("ahead")).as("the key has expired").isEqualTo(3);
@@ -91,24 +91,6 @@ class KeyAgeTest {
         assertThat(append(next, "early")).isZero();
     }
 
-    @Test
-    void shouldForgetAKeyThatExpiredBeforeTheStart() {
-        append("over");
-        node.time.advance(HOUR_MS / 2);
-        append("half over");
-        node.time.advance(HOUR_MS / 2 + 1);
-        append("new");
-        SamplePrimary next = node.another(0);
-        next.establish(SECOND);
-
-        assertThat(append(next, "half over")).isEqualTo(1);
-        assertThat(append(next, "over")).isEqualTo(3);
-        next.time.advance(HOUR_MS / 2);
-
-        assertThat(append(next, "half over")).isEqualTo(4);
-        assertThat(append(next, "new")).isEqualTo(2);
-    }
-
     /** The primaries before and after it have the right time. */
     @Test
     void shouldKnowTheKeysOfAPrimaryWhoseClockWasBehind() {
@@ -128,9 +110,9 @@ class KeyAgeTest {
         append("early");
         SamplePrimary next = node.another(0);
         next.establish(SECOND);
-        next.primary.followKeys();
+        next.acknowledge(1, SECOND, log.end());
 
-        next.time.advance(HOUR_MS);
+        next.time.advance(HOUR_MS - 1);
         assertThat(append(next, "early")).isZero();
         next.time.advance(1);
 
@@ -193,6 +175,8 @@ class KeyAgeTest {
     }
 
     private static long append(SamplePrimary node, String key) {
-        return node.append(keyed(key, 1, "message of " + key)).join().offset();
+        long offset = node.append(keyed(key, 1, "message of " + key)).join().offset();
+        node.acknowledge(1, node.primary.currentEpoch().orElseThrow(), node.log.end());
+        return offset;
     }
 }

@@ -11,8 +11,8 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.SamplePrimary;
+import io.replicatedlog.storage.Note;
 import io.replicatedlog.streams.FaultyStore;
-import io.replicatedlog.time.ManualTime;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -30,6 +30,7 @@ class KeyModelTest {
     private final FaultyStore store = new FaultyStore();
     private final IdentityStore identity = IdentityStore.inMemory(NODE);
     private final Map<String, Long> offsets = new HashMap<>();
+    private final Note measured = Note.inMemory();
     private SamplePrimary node;
     private Epoch epoch = new Epoch(LOG_ID, 0);
 
@@ -99,10 +100,10 @@ class KeyModelTest {
     }
 
     private void restart(int inMemory) {
-        ManualTime time = new ManualTime();
-        time.setWallClock(node == null ? time.wallClockMs() : node.time.wallClockMs());
-        node = new SamplePrimary(
-                log, identity, new UsedKeys.Place(store, new KeyLimits(inMemory, AGE_MS), Runnable::run), 10, time);
+        if (node != null) {
+            node.ages.store();
+        }
+        node = new SamplePrimary(log, identity, store, new KeyLimits(inMemory, AGE_MS), 10, measured);
         epoch = new Epoch(LOG_ID, epoch.number() + 1);
         node.establish(epoch);
     }

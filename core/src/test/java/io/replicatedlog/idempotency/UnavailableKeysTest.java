@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.replicatedlog.aging.SampleAges;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
@@ -51,7 +52,7 @@ class UnavailableKeysTest {
             SampleNodes.pending(3, committed),
             new PendingReads(1, Runnable::run),
             SampleStreams.of(new InMemoryLog(1), committed),
-            new UsedKeys.Place(store, new KeyLimits(100, 1_000_000), background),
+            new UsedKeys.Place(store, new KeyLimits(100, 1_000_000), SampleAges.none(), background),
             new PrimaryLog.Settings(URL, 10, SampleStreams.MOST),
             time);
 

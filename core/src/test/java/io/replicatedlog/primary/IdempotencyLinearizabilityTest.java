@@ -2,6 +2,7 @@ package io.replicatedlog.primary;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.aging.SampleAges;
 import io.replicatedlog.idempotency.KeyLimits;
 import io.replicatedlog.idempotency.UsedKeys;
 import io.replicatedlog.identity.Epoch;
@@ -52,7 +53,7 @@ public class IdempotencyLinearizabilityTest {
             SampleNodes.pending(1),
             new PendingReads(0, Runnable::run),
             SampleStreams.of(log, new CommittedOffset(0)),
-            new UsedKeys.Place(new MemoryStore(), new KeyLimits(1, 1_000), reading::set),
+            new UsedKeys.Place(new MemoryStore(), new KeyLimits(1, 1_000), SampleAges.none(), reading::set),
             new PrimaryLog.Settings(URL, 10, SampleStreams.MOST),
             new ManualTime());
 

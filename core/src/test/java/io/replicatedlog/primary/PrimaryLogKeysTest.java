@@ -65,7 +65,8 @@ class PrimaryLogKeysTest {
     void shouldKeepAKeyForItsTimeHoweverManyEntriesFollow() {
         node.append(keyed("k", 1, "a"));
         fill(40);
-        node.time.advance(1_000);
+        node.acknowledge(1, FIRST, log.end());
+        node.time.advance(999);
         assertThat(node.append(keyed("k", 1, "a")).join().offset()).isZero();
         node.time.advance(1);
         assertThat(node.append(keyed("k", 1, "a")).join().offset())
@@ -190,7 +191,8 @@ class PrimaryLogKeysTest {
     @Test
     void shouldRefuseARepeatedAppendWhoseKeyIsTooOld() {
         node.append(keyed("k", 1, "a"));
-        node.time.advance(1_001);
+        node.acknowledge(1, FIRST, 1);
+        node.time.advance(1_000);
 
         assertForgotten(repeated(keyed("k", 1, "a"), 0));
         assertThat(node.append(repeated(keyed("new", 1, "a"), 1)).join().offset())
@@ -200,9 +202,12 @@ class PrimaryLogKeysTest {
     @Test
     void shouldRefuseAKeyThatItHasNotReadAfterAFailover() {
         fill(6);
-        node.time.advance(1_001);
+        node.acknowledge(1, FIRST, 6);
+        node.time.advance(1_000);
         fill(6);
+        node.ages.store();
         SamplePrimary next = node.another(0).establish(SECOND);
+        next.acknowledge(1, SECOND, 12);
 
         assertForgotten(next, repeated(keyed("other1", 1, "a"), 1));
         assertThat(next.append(repeated(keyed("other6", 1, "a"), 1)).join().offset())

@@ -4,6 +4,7 @@ import static io.replicatedlog.primary.SampleNodes.nodeId;
 import static io.replicatedlog.primary.SampleNodes.secondary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.idempotency.KeyLimits;
 import io.replicatedlog.idempotency.UsedKeys;
@@ -17,8 +18,10 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.storage.Note;
 import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.SampleStreams;
+import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.ManualTime;
 import io.replicatedlog.tracing.Tracing;
@@ -45,8 +48,10 @@ public final class SamplePrimary {
     static final int MAX_READS = 4;
     static final KeyLimits REMEMBERED = new KeyLimits(4, 1_000);
 
-    public final ManualTime time;
+    public final ManualTime time = new ManualTime();
+    public final MeasuredAges ages;
     private final KeyLimits limits;
+    private final Note measured;
     final PendingAppends pending;
 
     /** Runs the callbacks of linearizable reads. */
@@ -75,23 +80,32 @@ public final class SamplePrimary {
     }
 
     SamplePrimary(Log log, IdentityStore identity, KeyLimits keys, int maxWaiting) {
-        this(log, identity, new UsedKeys.Place(new MemoryStore(), keys, Runnable::run), maxWaiting, new ManualTime());
+        this(log, identity, new MemoryStore(), keys, maxWaiting, Note.inMemory());
     }
 
-    public SamplePrimary(Log log, IdentityStore identity, UsedKeys.Place keys, int maxWaiting, ManualTime time) {
-        this.time = time;
-        this.limits = keys.limits();
+    public SamplePrimary(
+            Log log, IdentityStore identity, SortedStore keyIndex, KeyLimits keys, int maxWaiting, Note measured) {
+        this.limits = keys;
+        this.measured = measured;
         this.log = log;
         this.identity = identity;
         this.committed = new CommittedOffset(identity.load().committed());
         this.pending = SampleNodes.pending(3, committed);
+        this.ages = new MeasuredAges(
+                new MeasuredAges.Source(
+                        log,
+                        committed::get,
+                        () -> identity.load().currentEpoch().map(Epoch::logId)),
+                measured,
+                List.of(),
+                time);
         this.primary = new PrimaryLog(
                 log,
                 identity,
                 pending,
                 new PendingReads(MAX_READS, answers),
                 SampleStreams.of(log, committed),
-                keys,
+                new UsedKeys.Place(keyIndex, keys, ages, Runnable::run),
                 new PrimaryLog.Settings(URL, maxWaiting, SampleStreams.MOST),
                 time);
     }
@@ -126,16 +140,12 @@ public final class SamplePrimary {
         call.run();
     }
 
-    /** Another node with the same log, whose wall clock is so far ahead of this one's when it starts. */
+    /** Another node with the same log and stored ages, whose wall clock is so far ahead of this one's when it starts. */
     public SamplePrimary another(long aheadMs) {
-        ManualTime own = new ManualTime();
-        own.setWallClock(time.wallClockMs() + aheadMs);
-        return new SamplePrimary(
-                log,
-                IdentityStore.inMemory(new UUID(8, 2)),
-                new UsedKeys.Place(new MemoryStore(), limits, Runnable::run),
-                MAX_WAITING,
-                own);
+        SamplePrimary other = new SamplePrimary(
+                log, IdentityStore.inMemory(new UUID(8, 2)), new MemoryStore(), limits, MAX_WAITING, measured);
+        other.time.setWallClock(time.wallClockMs() + aheadMs);
+        return other;
     }
 
     /** Starts an epoch that needs no followers, and establishes it. */
@@ -183,11 +193,13 @@ public final class SamplePrimary {
     }
 
     private long answer(int secondary, Epoch currentEpoch, long end, long refill) {
-        return primary.acknowledge(
+        long held = primary.acknowledge(
                 secondary(secondary),
                 currentEpoch,
                 primary.round(),
                 new Acknowledgement(nodeId(secondary), end, refill));
+        ages.observe();
+        return held;
     }
 
     /** The batch for the first secondary. */

@@ -10,7 +10,6 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.primary.SamplePrimary;
-import io.replicatedlog.storage.Note;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -98,8 +97,7 @@ class RetainedBytesTest {
                 node.log,
                 node.primary,
                 new Retention.Limits(OptionalLong.of(KEPT_BYTES), OptionalLong.empty()),
-                new MinimumAge(Optional.empty(), node.log, node.primary, node.time),
-                Note.inMemory(),
-                node.time);
+                new MinimumAge(Optional.empty(), node.log, node.ages),
+                node.ages);
     }
 }

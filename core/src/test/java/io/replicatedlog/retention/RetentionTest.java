@@ -10,7 +10,6 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.storage.Note;
 import io.replicatedlog.syntax.Age;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -90,9 +89,9 @@ class RetentionTest {
         Retention.Limits limits = new Retention.Limits(
                 entries == null ? NONE : OptionalLong.of(entries * node.log.sizeInBytes() / 4),
                 ms == null ? NONE : OptionalLong.of(ms));
-        MinimumAge age = new MinimumAge(Optional.ofNullable(keep).map(Age::of), node.log, node.primary, node.time);
+        MinimumAge age = new MinimumAge(Optional.ofNullable(keep).map(Age::of), node.log, node.ages);
 
-        new Retention(node.log, node.primary, limits, age, Note.inMemory(), node.time).run();
+        new Retention(node.log, node.primary, limits, age, node.ages).run();
 
         assertThat(node.log.start()).isEqualTo(start);
     }
@@ -173,9 +172,8 @@ class RetentionTest {
                 full,
                 other.primary,
                 new Retention.Limits(OptionalLong.of(0), NONE),
-                new MinimumAge(Optional.empty(), full, other.primary, other.time),
-                Note.inMemory(),
-                other.time);
+                new MinimumAge(Optional.empty(), full, other.ages),
+                other.ages);
         try (LogLines lines = new LogLines(Retention.class)) {
             retention.run();
             retention.run();
@@ -199,8 +197,7 @@ class RetentionTest {
                 node.log,
                 node.primary,
                 new Retention.Limits(bytes, ms),
-                new MinimumAge(Optional.empty(), node.log, node.primary, node.time),
-                Note.inMemory(),
-                node.time);
+                new MinimumAge(Optional.empty(), node.log, node.ages),
+                node.ages);
     }
 }

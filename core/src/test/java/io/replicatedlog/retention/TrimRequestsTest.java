@@ -11,7 +11,6 @@ import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.syntax.Age;
-import io.replicatedlog.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -43,7 +42,7 @@ class TrimRequestsTest extends LoneNode {
     @Test
     void shouldDeleteNothingBeforeTheDiskHasTheRecord() {
         startWithTwoOldEntries("60s");
-        TrimRequests trims = new TrimRequests(log(), intakeThatNeverForces(), minimumAge(time), Runnable::run);
+        TrimRequests trims = new TrimRequests(log(), intakeThatNeverForces(), minimumAge(), Runnable::run);
 
         CompletionStage<TrimRequests.Done> done = trims.carryOut(trims.check(2), "alice");
         time.advance(2_000);
@@ -53,40 +52,20 @@ class TrimRequestsTest extends LoneNode {
         assertThat(log().start()).isZero();
     }
 
-    @Test
-    void shouldAskForARepeatIfTheAgesAreNotCheckedInTime() {
-        startWithTwoOldEntries("60s");
-        Clock racing = new Clock() {
-            @Override
-            public long nanoTime() {
-                time.advance(2_001);
-                return time.nanoTime();
-            }
-
-            @Override
-            public long wallClockMs() {
-                return time.wallClockMs();
-            }
-        };
-        TrimRequests trims = new TrimRequests(log(), node.intake(), minimumAge(racing), Runnable::run);
-
-        assertRefused(Reason.READ_ONLY, () -> trims.check(2));
-    }
-
     private void startWithTwoOldEntries(String keep) {
         settings.put("replicatedlog.keep", keep);
         start();
         append("order-1", "placed");
         append("order-1", "paid");
-        time.advance(60_000);
+        time.advance(61_000);
     }
 
     private Log log() {
         return node.storage().log();
     }
 
-    private MinimumAge minimumAge(Clock clock) {
-        return new MinimumAge(Optional.of(Age.of("60s")), log(), node.primaryLog(), clock);
+    private MinimumAge minimumAge() {
+        return new MinimumAge(Optional.of(Age.of("60s")), log(), node.ages());
     }
 
     private AppendIntake intakeThatNeverForces() {

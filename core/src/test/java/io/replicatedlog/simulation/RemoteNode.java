@@ -1,5 +1,6 @@
 package io.replicatedlog.simulation;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.identity.LogPosition;
@@ -9,6 +10,7 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.Handover;
+import io.replicatedlog.protocol.LogPrefix;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.Peer;
@@ -173,6 +175,12 @@ class RemoteNode implements Peer {
     public CompletionStage<Records> committed(UUID log, long from, long previousEpoch, int maxBytes) {
         Node called = called();
         return call(() -> called.process().replica().committed(log, from, previousEpoch, maxBytes), true, RECORDS);
+    }
+
+    @Override
+    public CompletionStage<Ages> ages(LogPrefix entries) {
+        Node called = called();
+        return call(() -> called.process().ages().of(entries), false);
     }
 
     private <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk) {

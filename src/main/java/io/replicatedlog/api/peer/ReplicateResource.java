@@ -2,6 +2,7 @@ package io.replicatedlog.api.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.api.FromNodes;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.election.Leadership;
@@ -16,6 +17,7 @@ import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.LogPrefix;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PingJson;
@@ -63,6 +65,9 @@ public class ReplicateResource {
 
     @Inject
     private LinearizableReads linearizable;
+
+    @Inject
+    private MeasuredAges ages;
 
     @Inject
     private CertificateWatch certificate;
@@ -195,6 +200,20 @@ public class ReplicateResource {
                 Query.number("from", Objects.requireNonNullElse(from, ""), 0, 0, Query.MAX_OFFSET),
                 Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET),
                 bytes(maxBytes)));
+    }
+
+    /** The measured ages of the caller's entries. */
+    @GET
+    @Path("/ages")
+    public Response ages(
+            @QueryParam("log") String log,
+            @QueryParam("end") String end,
+            @QueryParam("previousEpoch") String previousEpoch) {
+        LogPrefix entries = new LogPrefix(
+                Query.uuid("log", log, "a log"),
+                Query.number("end", Objects.requireNonNullElse(end, ""), 0, 0, Query.MAX_OFFSET),
+                Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET));
+        return Response.ok(ages.of(entries).text(), MediaType.TEXT_PLAIN_TYPE).build();
     }
 
     /** The requested size, limited to what this node sends in one call. */

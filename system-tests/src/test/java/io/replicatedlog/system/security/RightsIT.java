@@ -100,6 +100,7 @@ class RightsIT {
             GET /streams/consumer:billing       |                                                     | ARc
             HEAD /streams/salary-1              |                                                     | AR
             GET /backup                         |                                                     | AB
+            GET /ages                           |                                                     | ABT
             GET /ready                          |                                                     | ARWBETrwce*?
             GET /cluster                        |                                                     | ARWBETrwce*
             GET /cluster/primary                |                                                     | ARWBETrwce*

@@ -67,6 +67,7 @@ class TokensIT {
                 Stream.of(
                         "GET /api/v1/internal/records",
                         "GET /api/v1/internal/committed",
+                        "GET /api/v1/internal/ages",
                         "POST /api/v1/internal/channel/acknowledgements",
                         "POST /api/v1/internal/channel/batches"));
     }
