@@ -1,5 +1,6 @@
 package io.replicatedlog.protocol;
 
+import java.util.EnumSet;
 import static io.replicatedlog.protocol.WireJson.JSON;
 import static io.replicatedlog.protocol.WireJson.number;
 import static io.replicatedlog.protocol.WireJson.object;
@@ -93,7 +94,7 @@ public final class PingJson {
                 URI.create(string(json, "url")),
                 Stream.of(Flag.values())
                         .filter(flag -> flags.contains(flag.name()))
-                        .collect(Collectors.toSet()),
+                        .collect(Collectors.toCollection(() -> EnumSet.noneOf(Flag.class))),
                 number(json, "fsyncMs"),
                 timing(object(json, "disk")),
                 timing(object(json, "process")),

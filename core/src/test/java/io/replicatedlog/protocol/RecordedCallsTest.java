@@ -107,7 +107,7 @@ class RecordedCallsTest {
             case "POST " + INTERNAL + "question" ->
                 PingJson.ping(sent)
                         .ifPresentOrElse(
-                                ping -> assertIsKeepalive(PingJson.write(ping), json(sent)),
+                                ping -> assertPingSays(PingJson.write(ping), sent),
                                 () -> assertSays(WireJson.write(WireJson.preVoteRequest(sent)), sent));
             case "POST " + INTERNAL + "stand" -> assertSays(WireJson.write(WireJson.handover(sent)), sent);
             default -> assertThat(sent).as("a call without a body").isEmpty();
@@ -125,7 +125,11 @@ class RecordedCallsTest {
                                 .getBytes(UTF_8)),
                         answer);
             case "POST " + INTERNAL + "promise", "POST " + INTERNAL + "question" ->
-                assertSays(WireJson.write(WireJson.position(json(answer))), answer);
+                PingJson.ping(call.request())
+                        .ifPresentOrElse(
+                                ping -> assertPingSays(
+                                        PingJson.write(PingJson.response(json(answer), null), ping), answer),
+                                () -> assertSays(WireJson.write(WireJson.position(json(answer))), answer));
             case "POST " + INTERNAL + "read-index" ->
                 assertSays(WireJson.write(WireJson.readIndex(json(answer))), answer);
             case "GET " + INTERNAL + "committed", "GET " + INTERNAL + "records" ->
@@ -171,22 +175,18 @@ class RecordedCallsTest {
                 + digits.substring(end);
     }
 
-    /** The release reads a ping as a pre-vote request, and ignores the position in it. */
-    private static void assertIsKeepalive(JsonObject written, JsonObject recorded) {
-        assertThat(WireJson.preVoteRequest(written.toString().getBytes(UTF_8)).end())
-                .isZero();
+    /** The release also sends the fields of a pre-vote and of its response in pings, but reads none of them. */
+    private static void assertPingSays(JsonObject written, byte[] recorded) {
+        Set<String> unread = Set.of("candidate", "url", "node", "promised", "matched", "end", "lastEpoch", "committed");
         assertThat(written.entrySet())
-                .containsAll(recorded.entrySet().stream()
-                        .filter(field -> !Set.of("matched", "end").contains(field.getKey()))
+                .containsAll(json(recorded).entrySet().stream()
+                        .filter(field -> !unread.contains(field.getKey()))
                         .toList());
     }
 
-    /** The written object may have additional members. The release does without those of an acknowledgement that pings now carry. */
+    /** The written object may have additional members. */
     private static void assertSays(JsonObject written, byte[] recorded) {
-        assertThat(written.entrySet())
-                .containsAll(json(recorded).entrySet().stream()
-                        .filter(field -> !Set.of("pauseMs", "peersMs").contains(field.getKey()))
-                        .toList());
+        assertThat(written.entrySet()).containsAll(json(recorded).entrySet());
     }
 
     private static JsonObject json(byte[] body) {

@@ -2,6 +2,9 @@ package io.replicatedlog.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.backup.Archives;
+import io.replicatedlog.backup.Backups;
+import io.replicatedlog.backup.Range;
 import io.replicatedlog.backup.Restore;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.log.Entry;
@@ -123,6 +126,21 @@ class StoredDataTest {
         assertThat(continued).startsWith(full.toArray(String[]::new)).endsWith(trimmed.toArray(String[]::new));
         assertThat(continued).as("with the two entries of the last trim").hasSize(trimmed.size() + 2);
         assertThat(full).hasSizeBetween(trimmed.size() / 2, continued.size() - 1);
+    }
+
+    /** The first archive still has the bytes of erased messages, which a restore leaves out. */
+    @ParameterizedTest
+    @EnumSource(from = "WITH_SUMMARIES")
+    void shouldRestoreTheSameFromAnArchiveWithAnAgeAndFromARewrittenOne(Release release) throws IOException {
+        Archives archives = new Archives(new Backups(null, null, line -> {}, line -> {}, line -> {}, state -> {}));
+        for (String name : List.of("archive", "kept", "rewritten")) {
+            archives.restore(release.file("data/" + name), Range.ALL, directory.resolve(name), null);
+        }
+
+        assertThat(restored("archive"))
+                .endsWith(new RecordedData(release).entries(RecordedData.ALONE).toArray(String[]::new))
+                .isEqualTo(restored("kept"))
+                .isEqualTo(restored("rewritten"));
     }
 
     private List<String> restored(String name) throws IOException {

@@ -20,6 +20,9 @@ public record RecordedData(Release release) {
     /** A node of another log, with a committed entry that its primary lacked. */
     public static final String DIVERGED = "diverged";
 
+    /** The only node of a third log, with a key index, a summary and measured ages. */
+    public static final String INDEXED = "indexed";
+
     public Path fullBackup() {
         return file("full.backup");
     }

@@ -17,7 +17,8 @@ public enum Release {
     WITH_FRAMEWORKS("6a71028", "0.7.0"),
     WITH_INBOX("b529668", "0.8.0"),
     WITH_FORMER_IDS("6fa5578", "0.9.0"),
-    WITH_OVERLAPPING_BATCHES("ecd260fa", "0.10.0");
+    WITH_OVERLAPPING_BATCHES("ecd260fa", "0.10.0"),
+    WITH_SUMMARIES("4ad363c5", "0.11.0");
 
     /** The gate starts nodes for a fixed number of releases, so a new recording adds no start. */
     public static final boolean IS_GATE = Boolean.getBoolean("releases.fixed");
