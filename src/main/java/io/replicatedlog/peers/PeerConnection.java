@@ -76,7 +76,7 @@ public final class PeerConnection implements Peer, AutoCloseable {
     @Override
     public CompletionStage<NodeReport> ping(Ping ping) {
         JsonObject json = PingJson.write(ping);
-        return complete(PingJson.response(Tracing.untraced(() -> call(() -> client.ping(json))), url));
+        return complete(PingJson.response(Tracing.untraced(() -> call(() -> client.ping(json)))));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.replicatedlog.protocol;
 
-import java.util.EnumSet;
 import static io.replicatedlog.protocol.WireJson.JSON;
 import static io.replicatedlog.protocol.WireJson.number;
 import static io.replicatedlog.protocol.WireJson.object;
@@ -12,6 +11,7 @@ import io.replicatedlog.protocol.NodeReport.Flag;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import java.net.URI;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -20,8 +20,7 @@ import java.util.stream.Stream;
 /** The JSON of a {@link Ping} and of its response, with the rules of {@link WireJson}. Unknown flags are ignored. Stateless. */
 public final class PingJson {
 
-    static final String REPORT = "report";
-
+    private static final String REPORT = "report";
     private static final String PADDING = "padding";
     private static final String SPACES = " ".repeat(Ping.PADDING_BYTES);
 
@@ -32,7 +31,7 @@ public final class PingJson {
                 body(ping.sender(), ping).add("keepalive", ping.epoch()).add("tripMs", ping.tripMs());
         ping.logId().ifPresent(log -> json.add("logId", log.toString()));
         ping.members().ifPresent(members -> json.add("members", members.text()));
-        return FormerPings.asPreVote(json, ping.sender()).build();
+        return json.build();
     }
 
     /**
@@ -52,7 +51,7 @@ public final class PingJson {
 
     private static Ping ping(JsonObject json) {
         return new Ping(
-                json.containsKey(REPORT) ? report(object(json, REPORT)) : FormerPings.ofSender(json),
+                report(object(json, REPORT)),
                 json.containsKey("logId") ? Optional.of(uuid(json, "logId")) : Optional.empty(),
                 WireJson.parsed(json, Members::parse),
                 number(json, "keepalive"),
@@ -62,12 +61,12 @@ public final class PingJson {
 
     /** Writes the response to a ping. */
     public static JsonObject write(NodeReport report, Ping answered) {
-        return FormerPings.asPosition(body(report, answered), report).build();
+        return body(report, answered).build();
     }
 
-    /** @param called the URL to which the ping was sent */
-    public static NodeReport response(JsonObject json, URI called) {
-        return json.containsKey(REPORT) ? report(object(json, REPORT)) : FormerPings.ofReceiver(json, called);
+    /** Reads the response to a ping. */
+    public static NodeReport response(JsonObject json) {
+        return report(object(json, REPORT));
     }
 
     private static JsonObjectBuilder body(NodeReport report, Ping ping) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.NodeReport.Flag;
-import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import java.net.URI;
 import java.util.EnumSet;
@@ -40,12 +39,9 @@ class PingJsonTest {
         JsonObject response = PingJson.write(report, ping);
 
         assertThat(PingJson.ping(bytes(request))).contains(ping);
-        assertThat(PingJson.response(response, CALLED)).isEqualTo(report);
+        assertThat(PingJson.response(response)).isEqualTo(report);
         assertThat(List.of(request, response))
                 .allMatch(json -> bytes(json).length > 1_500 == isPadded, "needs a full packet");
-        assertThat(WireJson.position(response).node())
-                .as("as 0.10.0 reads the response")
-                .isEqualTo(NODE);
     }
 
     @Test
@@ -53,16 +49,6 @@ class PingJsonTest {
         PreVoteRequest request = new PreVoteRequest(NODE, URL, Optional.empty(), 1, 2, Optional.empty());
 
         assertThat(PingJson.ping(bytes(WireJson.write(request)))).isEmpty();
-    }
-
-    @Test
-    void shouldTakeANodeWithoutAReportForOneThatCanLead() {
-        NodeReport assumed = PingJson.response(
-                Json.createObjectBuilder().add("node", NODE.toString()).build(), CALLED);
-
-        assertThat(assumed)
-                .extracting(NodeReport::node, NodeReport::url, NodeReport::canLead)
-                .containsExactly(NODE, CALLED, true);
     }
 
     private static byte[] bytes(JsonObject json) {

@@ -127,8 +127,7 @@ class RecordedCallsTest {
             case "POST " + INTERNAL + "promise", "POST " + INTERNAL + "question" ->
                 PingJson.ping(call.request())
                         .ifPresentOrElse(
-                                ping -> assertPingSays(
-                                        PingJson.write(PingJson.response(json(answer), null), ping), answer),
+                                ping -> assertPingSays(PingJson.write(PingJson.response(json(answer)), ping), answer),
                                 () -> assertSays(WireJson.write(WireJson.position(json(answer))), answer));
             case "POST " + INTERNAL + "read-index" ->
                 assertSays(WireJson.write(WireJson.readIndex(json(answer))), answer);

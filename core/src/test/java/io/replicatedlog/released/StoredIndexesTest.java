@@ -60,7 +60,10 @@ class StoredIndexesTest extends LoneNode {
         for (int number = 1; number <= 150; number++) {
             EntryFilter filter = EntryFilter.of(List.of("n=" + number), List.of(), Optional.empty(), false);
 
-            assertThat(node.streams().matching(filter).page(START, 1_000, Long.MAX_VALUE).entries())
+            assertThat(node.streams()
+                            .matching(filter)
+                            .page(START, 1_000, Long.MAX_VALUE)
+                            .entries())
                     .map(Entry::offset)
                     .isEqualTo(number % 3 == 0 ? List.of() : List.of(START + number - 1));
         }

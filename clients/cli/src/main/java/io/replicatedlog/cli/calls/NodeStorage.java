@@ -10,7 +10,7 @@ import java.util.Optional;
  * What the files of one node may still have of erased messages. Only that node knows it.
  *
  * @param erasedBefore the erasures below this offset have left nothing in the node's log
- * @param unerasedFiles the kept files that may still have erased messages; all of them for a node of 0.10.0
+ * @param unerasedFiles the kept files that may still have erased messages
  * @param committed the offset below which the node's log is certainly that of the cluster
  */
 public record NodeStorage(
@@ -34,7 +34,7 @@ public record NodeStorage(
                 erasedBefore.longValue(),
                 NodeStates.texts(storage, "keptFiles"),
                 storage.getString("keptIn", "its data directory"),
-                NodeStates.texts(storage, storage.containsKey("unerasedFiles") ? "unerasedFiles" : "keptFiles"),
+                NodeStates.texts(storage, "unerasedFiles"),
                 !storage.containsKey("diverged") && state.body().get("committed") instanceof JsonNumber committed
                         ? committed.longValue()
                         : 0));
