@@ -238,7 +238,8 @@ paths:
       summary: Ingest OpenTelemetry logs
       description: >-
         Accepts OTLP/HTTP, up to 16 MiB. Each log record becomes a JSON entry, with its resource and scope. An oversized
-        record is truncated, or rejected individually if you pass invalid=refuse.
+        record is stored in pieces, or rejected individually if you pass invalid=refuse. If it is the only one, the request
+        gets 413.
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/invalid"
@@ -1413,7 +1414,7 @@ components:
       name: invalid
       in: query
       description: >-
-        keep: stores a broken event as text, and shortens an oversized one. The default is the node's
+        keep: stores a broken event as text, and an oversized one of a batch in pieces. The default is the node's
         replicatedlog.ingest-invalid, which is keep unless you set it
       schema: { type: string, enum: [refuse, keep] }
     timeout:
@@ -2021,11 +2022,11 @@ components:
       properties:
         offset: { type: integer, format: int64, description: The offset of the first event, examples: [17] }
         timestamp: { type: integer, format: int64 }
-        count: { type: integer, format: int32, description: The number of events, examples: [1] }
+        count: { type: integer, format: int32, description: "The number of entries: one for each event, or for each of its pieces", examples: [1] }
         w: { type: integer, format: int32 }
         acks: { type: integer, format: int32 }
         keptAsText: { type: integer, format: int32, description: "With invalid=keep: the events that are not valid JSON" }
-        shortened: { type: integer, format: int32, description: "With invalid=keep: the events that exceeded the limit of a message" }
+        shortened: { type: integer, format: int32, description: "With invalid=keep: the events that exceeded the limit of a message, and were stored in pieces" }
 
     Messages:
       type: object
