@@ -17,8 +17,13 @@ import java.util.Optional;
  * @param last the offset of its last entry
  * @param timestamp of its entries
  * @param isSame whether the new append has the same messages and streams, as far as they are neither erased nor trimmed
+ * @param isWhole whether none of its messages is erased or trimmed
  */
-public record EarlierAppend(long last, int count, long timestamp, boolean isSame) {
+public record EarlierAppend(long last, int count, long timestamp, boolean isSame, boolean isWhole) {
+
+    long first() {
+        return last - count + 1;
+    }
 
     /** Reads the append that ends at an offset. Empty if it is trimmed, or if only the hash of its key is the same. */
     static Optional<EarlierAppend> read(Log log, long last, KeyedAppend again) {
@@ -38,14 +43,16 @@ public record EarlierAppend(long last, int count, long timestamp, boolean isSame
         long first = last - count + 1;
         boolean isSame = count == again.messages().size() && isSame(end.entryAt(last), again, count - 1);
         long next = Math.max(first, log.start());
+        boolean isWhole = next == first && end.kindAt(last) != Entry.Kind.ERASED;
         while (isSame && next < last) {
             Records page = LogPages.next(log, next, last);
             isSame = !page.isEmpty();
             for (; isSame && next < page.end(); next++) {
                 isSame = isSame(page.entryAt(next), again, (int) (next - first));
+                isWhole &= page.kindAt(next) != Entry.Kind.ERASED;
             }
         }
-        return Optional.of(new EarlierAppend(last, count, end.timestampAt(last), isSame));
+        return Optional.of(new EarlierAppend(last, count, end.timestampAt(last), isSame, isWhole));
     }
 
     /** An erased entry still has its stream. */

@@ -170,9 +170,24 @@ final class KeyIndex {
 
     /** Makes one step of a deletion or a merge, or tries a failing store again; returns whether more may be needed. */
     boolean tidy() {
-        return step(() -> tryToWrite(() -> unwritable == null
-                ? runs.tidy(Math.max(log.start(), source.expired().getAsLong()))
-                : save()));
+        return step(() -> tryToWrite(() ->
+                unwritable == null ? runs.tidy(mark.start(), source.expired().getAsLong()) : save()));
+    }
+
+    /** Returns whether {@link #compact} is worth its work. */
+    boolean isWasteful() {
+        return runs.isWasteful();
+    }
+
+    /** Frees the space of deleted keys. It may take minutes, so it delays no other step. */
+    void compact() {
+        try {
+            runs.compact();
+        } catch (DamagedStoreException e) {
+            step(() -> {
+                throw e;
+            });
+        }
     }
 
     private boolean step(BooleanSupplier change) {
@@ -198,7 +213,7 @@ final class KeyIndex {
             }
         }
         unsavedBytes += page.sizeInBytes();
-        mark = new Mark(mark.logId(), page.end(), page.epochAt(page.end() - 1));
+        mark = new Mark(mark.logId(), page.end(), page.epochAt(page.end() - 1), mark.start());
     }
 
     /** While the store fails, the keys stay on the heap, up to their limit. */
@@ -244,6 +259,7 @@ final class KeyIndex {
         if (mark == null || !fits(mark, logId.get())) {
             startOver(logId.get());
         }
+        mark = mark.withStart(log.start());
         return true;
     }
 
@@ -252,6 +268,7 @@ final class KeyIndex {
         return place.epoch() == log.epochBefore(place.end())
                 && place.end() >= firstNeeded()
                 && place.end() <= log.end()
+                && place.start() <= log.start()
                 && place.logId().equals(logId);
     }
 
@@ -268,7 +285,7 @@ final class KeyIndex {
         }
         forget();
         long start = firstNeeded();
-        Mark empty = new Mark(logId, start, log.epochBefore(start));
+        Mark empty = new Mark(logId, start, log.epochBefore(start), log.start());
         runs.clear(empty);
         isDamaged = false;
         mark = empty;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The keys in the store. Four runs of one size merge into one, so the number of runs grows only with the logarithm of the number of keys. A
@@ -41,6 +42,9 @@ final class KeyRuns {
 
     /** {@code null} before {@link #load} or {@link #clear}. */
     private volatile SavedKeys saved;
+
+    /** The values that were deleted since the last compaction began. */
+    private final AtomicLong deleted = new AtomicLong();
 
     /** @param runKeys the usual number of keys of a new run */
     KeyRuns(SortedStore store, int runKeys) {
@@ -97,15 +101,18 @@ final class KeyRuns {
     /**
      * Makes one step of a deletion or a merge. Small runs come first, so that a long merge lets none pile up.
      *
-     * @param living no key of an entry below this offset counts any more
+     * @param start of the log
+     * @param expired the keys of the entries below this offset have reached their age
      * @return false if there is nothing to do
      */
-    boolean tidy(long living) {
+    boolean tidy(long start, long expired) {
         Optional<KeyRun> over = saved.runs().stream()
-                .filter(run -> !run.isGrowing() && targetOf(run).isEmpty() && (run.from() > 0 || run.end() <= living))
+                .filter(run -> !run.isGrowing()
+                        && targetOf(run).isEmpty()
+                        && (run.from() > 0 || run.end() <= Math.max(start, expired)))
                 .findFirst();
         if (over.isPresent()) {
-            delete(over.get());
+            delete(over.get(), start);
             return true;
         }
         Optional<KeyRun> target = saved.runs().stream()
@@ -115,6 +122,21 @@ final class KeyRuns {
                 .findFirst();
         target.ifPresent(this::merge);
         return target.isPresent();
+    }
+
+    /** Returns whether the deleted values take half as much space as the others. A bucket has two values. */
+    boolean isWasteful() {
+        return deleted.get() > 0
+                && deleted.get()
+                        >= saved.runs().stream()
+                                .mapToLong(run -> run.until() - run.from())
+                                .sum();
+    }
+
+    /** Frees the space of deleted values; may take minutes, and run beside the writer. */
+    void compact() {
+        deleted.set(0);
+        store.compact();
     }
 
     private Optional<KeyRun> targetOf(KeyRun source) {
@@ -169,13 +191,16 @@ final class KeyRuns {
         write(changes, new SavedKeys(saved.mark(), saved.knownFrom(), saved.nextId() + 1, runs));
     }
 
-    private void delete(KeyRun over) {
+    private void delete(KeyRun over, long start) {
         int until = Math.min(over.from() + stepBuckets * MERGED_RUNS, over.until());
         Map<String, byte[]> changes = new TreeMap<>();
         Buckets.delete(changes, over, over.from(), until);
         List<KeyRun> runs = new ArrayList<>(saved.runs());
         runs.replaceAll(run -> run.equals(over) ? run.withBuckets(until, run.until()) : run);
-        write(changes, new SavedKeys(saved.mark(), Math.max(saved.knownFrom(), over.end()), saved.nextId(), runs));
+        write(
+                changes,
+                new SavedKeys(
+                        saved.mark().withStart(start), Math.max(saved.knownFrom(), over.end()), saved.nextId(), runs));
     }
 
     /** Leaves out the runs without buckets, and orders the others by their entries. */
@@ -187,6 +212,8 @@ final class KeyRuns {
         SavedKeys ordered = new SavedKeys(next.mark(), next.knownFrom(), next.nextId(), runs);
         changes.put(CONTENTS, ordered.encode());
         store.write(changes);
+        deleted.addAndGet(
+                changes.values().stream().filter(value -> value.length == 0).count());
         publish(ordered);
     }
 

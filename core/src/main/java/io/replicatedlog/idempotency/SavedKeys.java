@@ -21,15 +21,21 @@ record SavedKeys(Mark mark, long knownFrom, long nextId, List<KeyRun> runs) {
     /** Of release 0.11.0. Its mark, runs and keys also have times, which are skipped. */
     private static final byte VERSION_WITH_TIMES = 1;
 
-    private static final int HEAD_BYTES = 1 + 6 * Long.BYTES;
+    private static final int HEAD_BYTES = 1 + 7 * Long.BYTES;
     private static final int RUN_BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
 
     /**
      * A place in a log.
      *
      * @param epoch of the entry before the end
+     * @param start of the log. The keys of earlier entries may be missing, so the index is of no use if these come back
      */
-    record Mark(UUID logId, long end, long epoch) {}
+    record Mark(UUID logId, long end, long epoch, long start) {
+
+        Mark withStart(long newStart) {
+            return new Mark(logId, end, epoch, newStart);
+        }
+    }
 
     static SavedKeys empty(Mark mark) {
         return new SavedKeys(mark, mark.end(), 0, List.of());
@@ -42,6 +48,7 @@ record SavedKeys(Mark mark, long knownFrom, long nextId, List<KeyRun> runs) {
                 .putLong(mark.logId().getLeastSignificantBits())
                 .putLong(mark.end())
                 .putLong(mark.epoch())
+                .putLong(mark.start())
                 .putLong(knownFrom)
                 .putLong(nextId);
         for (KeyRun run : runs) {
@@ -58,7 +65,8 @@ record SavedKeys(Mark mark, long knownFrom, long nextId, List<KeyRun> runs) {
         }
         ByteBuffer in = ByteBuffer.wrap(bytes).position(1);
         int timeBytes = bytes[0] == VERSION_WITH_TIMES ? Long.BYTES : 0;
-        Mark mark = new Mark(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong());
+        Mark mark = new Mark(
+                new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), timeBytes > 0 ? 0 : in.getLong());
         in.position(in.position() + 2 * timeBytes);
         long knownFrom = in.getLong();
         long nextId = in.getLong();

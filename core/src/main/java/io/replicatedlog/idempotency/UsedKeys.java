@@ -53,6 +53,7 @@ public final class UsedKeys {
     private final LongSupplier expired;
     private final Clock clock;
     private final WakeableTask following;
+    private final WakeableTask compacting;
     private final RetryPause warnings;
 
     /** The keys of the entries from {@link #from} on. Changed under the monitor. */
@@ -102,6 +103,7 @@ public final class UsedKeys {
         this.expired = () -> place.ages().olderThan(limits.ageMs());
         this.index = new KeyIndex(new KeyIndex.Source(log, committed, logId, expired), store, limits, clock);
         this.following = new WakeableTask(place.executor(), () -> attempt(this::extendAndTidy));
+        this.compacting = new WakeableTask(place.executor(), () -> attempt(this::compactIfWasteful));
         this.warnings = new RetryPause(clock, 0, MAX_WARNING_PAUSE_MS);
     }
 
@@ -122,6 +124,15 @@ public final class UsedKeys {
                 pages++;
             }
             hasWork = index.tidy() || pages == PAGES_PER_MERGE_STEP;
+        }
+        if (index.isWasteful()) {
+            compacting.wake();
+        }
+    }
+
+    private void compactIfWasteful() {
+        if (!isClosed && index.isWasteful()) {
+            index.compact();
         }
     }
 
@@ -227,7 +238,8 @@ public final class UsedKeys {
      * Finds the append that this one retries. Under the monitor.
      *
      * @return empty if there is none; then the caller may append, and {@link #add} the key
-     * @throws RequestRefusedException if the earlier append had other messages, if the keys are unavailable, or if the key may have been
+     * @throws RequestRefusedException if the earlier append had other messages, or may have had and the client does not say that it
+     *     retries an append from that time; if the keys are unavailable, or if the key may have been
      *     forgotten and the client says that it retries
      */
     public Optional<EarlierAppend> decide(Lookup lookup) {
@@ -248,8 +260,15 @@ public final class UsedKeys {
                     Reason.KEY_REUSED,
                     "This Idempotency-Key was used for " + earlier.count() + " other "
                             + (earlier.count() == 1 ? "message" : "messages")
-                            + " from offset " + (earlier.last() - earlier.count() + 1)
+                            + " from offset " + earlier.first()
                             + " on; use a new key for each append, and the same body when you repeat one");
+        }
+        if (!earlier.isWhole() && lookup.append().since().orElse(Long.MAX_VALUE) > earlier.first()) {
+            throw new RequestRefusedException(
+                    Reason.KEY_REUSED,
+                    "This Idempotency-Key was used for the append at offset " + earlier.first()
+                            + ", whose messages were erased or trimmed since, and cannot be compared. Nothing was stored now."
+                            + " If this is a retry, its first attempt has succeeded; otherwise use a new key");
         }
         return lookup.earlier();
     }

@@ -112,10 +112,28 @@ class ErasingNodeTest extends LoneNode {
 
         start();
 
-        assertThat(append("order-1", "placed")).isZero();
+        assertThat(retry("placed", 0, "order-1", "placed")).isZero();
         assertThatThrownBy(() -> append("order-1", "placed again", Map.of("order-1", AppendStreams.EMPTY)))
                 .isInstanceOf(StreamMovedException.class);
         assertThat(files()).doesNotContain("placed");
+    }
+
+    /** Before and after the rewrite, and for a batch of which one message is erased. */
+    @ParameterizedTest
+    @CsvSource({"0", "120000"})
+    void shouldNeverAcknowledgeANewMessageWithTheKeyOfAnErasedOne(long waitMs) {
+        start();
+        append("single", List.of("order-1"), List.of("placed"), Map.of());
+        append("batch", List.of("order-1", "stock"), List.of("paid", "taken"), Map.of());
+        erase("order-1");
+        time.advance(waitMs);
+
+        assertRefused(Reason.KEY_REUSED, () -> append("single", List.of("order-1"), List.of("new"), Map.of()));
+        assertRefused(Reason.KEY_REUSED, () -> retry("single", 1, "order-1", "new"));
+        assertRefused(
+                Reason.KEY_REUSED,
+                () -> append("batch", List.of("order-1", "stock"), List.of("new", "taken"), Map.of()));
+        assertThat(node.storage().log().end()).isEqualTo(4);
     }
 
     @Test

@@ -4,7 +4,9 @@ import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static io.replicatedlog.primary.SamplePrimary.NODE;
 import static io.replicatedlog.primary.SamplePrimary.SECOND;
 import static io.replicatedlog.primary.SamplePrimary.keyed;
+import static io.replicatedlog.primary.SamplePrimary.repeated;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
@@ -128,7 +130,12 @@ class KeyAgeTest {
 
         node.establish(SECOND);
 
-        assertThat(node.append(keyed("cut", 1, "x", "y", "z")).join().offset()).isEqualTo(3);
+        assertThatThrownBy(() -> node.append(keyed("cut", 1, "other", "y", "z")))
+                .hasMessageContaining("at offset 1, whose messages were erased or trimmed");
+        assertThat(node.append(repeated(keyed("cut", 1, "x", "y", "z"), 1))
+                        .join()
+                        .offset())
+                .isEqualTo(3);
         assertThat(append("whole")).isEqualTo(4);
         assertThat(append("gone")).as("a new append").isEqualTo(5);
     }

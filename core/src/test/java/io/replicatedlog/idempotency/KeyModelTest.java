@@ -14,6 +14,7 @@ import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.storage.Note;
 import io.replicatedlog.streams.FaultyStore;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -26,7 +27,7 @@ class KeyModelTest {
 
     private static final long AGE_MS = 100_000;
 
-    private final Log log = new InMemoryLog(100_000_000);
+    private Log log = new InMemoryLog(100_000_000);
     private final FaultyStore store = new FaultyStore();
     private final IdentityStore identity = IdentityStore.inMemory(NODE);
     private final Map<String, Long> offsets = new HashMap<>();
@@ -97,6 +98,24 @@ class KeyModelTest {
         offsets.remove("old");
         append("old", true);
         append("young", true);
+    }
+
+    @Test
+    void shouldFindTheKeysOfTrimmedEntriesThatHaveComeBack() {
+        restart(1);
+        List.of("a", "b", "c").forEach(key -> {
+            append(key, true);
+            node.primary.followKeys();
+        });
+        Log copy = new InMemoryLog(100_000_000);
+        copy.append(log.read(0, 3, Integer.MAX_VALUE));
+        log.trim(2);
+        node.primary.followKeys();
+
+        log = copy;
+        restart(1);
+
+        append("a", true);
     }
 
     private void restart(int inMemory) {

@@ -217,7 +217,7 @@ public final class SamplePrimary {
     }
 
     /** Repeats an append, from a client that knew this end before the first attempt. */
-    static Append repeated(Append first, long since) {
+    public static Append repeated(Append first, long since) {
         return new Append(
                 first.key(), OptionalLong.of(since), first.messages(), first.w(), first.expectedEnds(), first.trace());
     }

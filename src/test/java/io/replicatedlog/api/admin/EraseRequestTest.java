@@ -130,14 +130,13 @@ class EraseRequestTest extends LoneNode {
                        | 'offset':1,'trimmed':true                              | 1
                        | 'offset':4                                             | 4
                        | 'streams':'mail-*','before':7                          | 1 2 5
-            audit-*=1d | 'streams':'audit-1','until':'2009-12-31T00:00:00Z'     | 3
-            audit-*=1d | 'streams':'audit-1','until':'2009-12-31T00:00:00.001Z' | CANNOT_ERASE
+            audit-*=1d | 'streams':'audit-1','until':'2009-12-31T00:00:00Z'     | CANNOT_ERASE
             audit-*=1d | 'streams':'audit-1'                                    | CANNOT_ERASE
             audit-*=1d | 'streams':'audit-1','before':4                         | CANNOT_ERASE
             audit-*=1d | 'offset':3                                             | CANNOT_ERASE
             a*=1d      | 'streams':'audit-1','until':'2005-01-01T00:00:00Z'     | CANNOT_ERASE
             """)
-    void shouldEraseNoProtectedEntryUnlessItsOwnRuleHasExpiredIt(String expire, String members, String outcome) {
+    void shouldEraseNoProtectedEntryWhateverItsTimestamp(String expire, String members, String outcome) {
         settings.put("replicatedlog.protect", "audit-*");
         settings.put("replicatedlog.expire", expire);
 

@@ -215,7 +215,7 @@ class AppendPathsTest {
                 "replicatedlog.idempotency-ms", "5000",
                 "replicatedlog.max-waiting-appends", outcomes.endsWith("skipped") ? "1" : "9"));
         send(Way.PRIMARY, request("streams/first", "{'message':'0'}", "Idempotency-Key: k"));
-        cluster.time.advance(5_001);
+        cluster.time.advance(7_000);
         send(Way.PRIMARY, request("streams/first", "{'message':'0'}", "Idempotency-Key: first"));
         cluster.cutOff(cluster.third);
         cluster.primary.post(request("append", "{'message':'waits','w':3}", ""));
@@ -278,7 +278,7 @@ class AppendPathsTest {
     void shouldRefuseARepeatWhoseKeyMayBeForgotten(Way way) {
         start("replicatedlog.idempotency-ms", "1000");
         send(Way.PRIMARY, request("append", PLAIN, "Idempotency-Key: a"));
-        cluster.time.advance(1_001);
+        cluster.time.advance(3_000);
         String repeat = "Idempotency-Key: a & Idempotency-Since: 0";
 
         assertThat(Stream.of(

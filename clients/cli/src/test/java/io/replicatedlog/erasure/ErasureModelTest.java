@@ -108,6 +108,9 @@ class ErasureModelTest {
 
         private long sealedEnd;
 
+        /** The node has run for longer than any rule since it had the entries below this offset. A night does not count. */
+        private long agedEnd;
+
         Days(Random random, Path folder) throws IOException {
             this.random = random;
             this.folder = folder;
@@ -265,6 +268,7 @@ class ErasureModelTest {
             steps.add("expire");
             model.erase(Message::expires, log().end());
             oldLog.expireInSuccessor(fork);
+            agedEnd = log().end();
             time.advance(15 * 60_000);
         }
 
@@ -275,7 +279,11 @@ class ErasureModelTest {
             boolean keeps = settings.containsKey(Keep.PROPERTY);
             long from = log().start();
             long end = log().end();
-            if (keeps && start > from && timeOf(start - 1) > time.wallClockMs() - KEEP_MS) {
+            boolean isYoung = start > from && start > node.ages().olderThan(KEEP_MS);
+            assertThat(isYoung ? start > agedEnd : start == from || timeOf(start - 1) <= time.wallClockMs() - KEEP_MS)
+                    .as("the measured age is possible")
+                    .isTrue();
+            if (keeps && isYoung) {
                 assertThatThrownBy(() -> node.trims().check(start)).isInstanceOf(TooYoungException.class);
                 assertThat(log().start()).isEqualTo(from);
             } else {
@@ -421,6 +429,7 @@ class ErasureModelTest {
             archive = new PlainArchive("archive-" + names, from);
             lastCopy = null;
             moments.clear();
+            agedEnd = 0;
             nights.replaceAll(night -> new Night(night.hours(), Math.min(night.offset(), fork)));
             actFirst();
         }
@@ -503,8 +512,9 @@ class ErasureModelTest {
                         && !entry.stream().startsWith("failed:")) {
                     String key = "key-" + entry.offset();
                     assertRefused(Reason.KEY_REUSED, () -> append(key, List.of("another"), List.of("m"), Map.of()));
-                    assertThat(append(key, List.of(entry.stream()), List.of("m"), Map.of()))
-                            .isEqualTo(entry.offset());
+                    assertRefused(
+                            Reason.KEY_REUSED, () -> append(key, List.of(entry.stream()), List.of("m"), Map.of()));
+                    assertThat(retry(key, entry.offset(), entry.stream(), "m")).isEqualTo(entry.offset());
                 }
             }
             assertThat(log().end()).isEqualTo(end);
