@@ -106,7 +106,7 @@
       WaitingReadersTest ) |
     io/replicatedlog/released/( HttpApiTest | JavaApiTest | OperationTest | RecordedData | ReleasedList | SettingsTest | StoredDataTest |
       Text ) |
-    io/replicatedlog/retention/( ExpiredEntries | ExpiredEntriesTest | RetainedBytesTest | Retention | RetentionTest ) |
+    io/replicatedlog/retention/( RetainedBytesTest | Retention | RetentionTest ) |
     io/replicatedlog/runtime/( Liveness | LogLines | ReadOnlyMode | ReadOnlyModeTest | Reasons ) |
     io/replicatedlog/secondary/( EpochGuard | HookedLog | LogComparison | MatchedLog | Refill | ReorderBuffer | ReorderBufferTest |
       Replica | ReplicaDurabilityTest | ReplicaEpochTest | ReplicaFixture | ReplicaRefillTest | ReplicaRefusalTest | ReplicaReopeningTest |

@@ -290,7 +290,8 @@ public final class ReplicatedLogNode {
                 storage.identity(),
                 ages,
                 connections::peer,
-                runtime.threads().calls());
+                runtime.threads().calls(),
+                runtime.keysMs());
 
         replica = newReplica(stores.received(log), identity);
 

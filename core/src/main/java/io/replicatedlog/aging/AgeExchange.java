@@ -25,10 +25,10 @@ import java.util.function.Function;
 public final class AgeExchange {
 
     /** The longest pause between two calls to a member, as a number of calls of {@link #run}. */
-    public static final int MAX_PAUSE_RUNS = 300;
+    private static final int MAX_PAUSE_RUNS = 300;
 
-    /** Two nodes that run without interruption differ by less than this time plus {@link #NEWS_FRACTION}. */
-    private static final long NEWS_MS = 10_000;
+    /** Two nodes that run without interruption differ by less than this many periods plus {@link #NEWS_FRACTION}. */
+    private static final int NEWS_PERIODS = 10;
 
     private static final int NEWS_FRACTION = Ages.RESOLUTION / 2;
 
@@ -37,6 +37,7 @@ public final class AgeExchange {
     private final MeasuredAges ages;
     private final Function<Member, Peer> peers;
     private final Executor calls;
+    private final long periodMs;
 
     /** The pauses start again in each epoch, because a new primary acts on its ages. */
     private final Map<Member, Turn> turns = new HashMap<>();
@@ -50,13 +51,20 @@ public final class AgeExchange {
         static final Turn FIRST = new Turn(0, 1);
     }
 
+    /** @param periodMs between two calls of {@link #run} */
     public AgeExchange(
-            Member self, IdentityStore identity, MeasuredAges ages, Function<Member, Peer> peers, Executor calls) {
+            Member self,
+            IdentityStore identity,
+            MeasuredAges ages,
+            Function<Member, Peer> peers,
+            Executor calls,
+            long periodMs) {
         this.self = self;
         this.identity = identity;
         this.ages = ages;
         this.peers = peers;
         this.calls = calls;
+        this.periodMs = periodMs;
     }
 
     /** Starts the calls that are due. Call it regularly. */
@@ -89,9 +97,10 @@ public final class AgeExchange {
                 .whenComplete(checked((isNews, failure) -> ended(member, failure == null && isNews)));
     }
 
-    private static boolean isNews(Ages theirs, Ages own) {
+    private boolean isNews(Ages theirs, Ages own) {
         return theirs.marks()
-                .anyMatch(mark -> mark.ageMs() - own.ageMs(mark.end() - 1) > NEWS_MS + mark.ageMs() / NEWS_FRACTION);
+                .anyMatch(mark -> mark.ageMs() - own.ageMs(mark.end() - 1)
+                        > NEWS_PERIODS * periodMs + mark.ageMs() / NEWS_FRACTION);
     }
 
     private synchronized void ended(Member member, boolean isNews) {

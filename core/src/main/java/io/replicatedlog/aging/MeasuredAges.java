@@ -10,6 +10,7 @@ import io.replicatedlog.storage.Note;
 import io.replicatedlog.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -25,8 +26,8 @@ import java.util.stream.Stream;
  */
 public final class MeasuredAges {
 
-    /** A crash loses at most this much of the measured time. */
-    private static final long NOTE_PERIOD_MS = 60_000;
+    /** The note is written after this many observations. A crash loses the time since. */
+    private static final int NOTE_OBSERVATIONS = 60;
 
     private final Source source;
     private final Log log;
@@ -39,7 +40,7 @@ public final class MeasuredAges {
     private Optional<AgesFile> known = Optional.empty();
 
     private long atMs;
-    private long notedMs;
+    private long observations;
 
     /**
      * The log whose entries are measured.
@@ -56,7 +57,6 @@ public final class MeasuredAges {
         this.formerNotes = formerNotes;
         this.clock = clock;
         this.startMs = clock.nowMs();
-        this.notedMs = startMs;
     }
 
     /** Every entry below the result has reached this age. It may be below the start of the log. */
@@ -76,9 +76,7 @@ public final class MeasuredAges {
         long committed = source.committed().getAsLong();
         Ages ages = now();
         set(ages.seen(Math.min(committed, log.end())));
-        boolean isDue = atMs - notedMs >= NOTE_PERIOD_MS;
-        notedMs = isDue ? atMs : notedMs;
-        return isDue;
+        return ++observations % NOTE_OBSERVATIONS == 0;
     }
 
     /** Writes the note now. May wait for the disk. */
@@ -138,7 +136,7 @@ public final class MeasuredAges {
 
     private boolean has(LogPrefix prefix) {
         return known.filter(file -> file.logId().equals(prefix.logId())).isPresent()
-                && log.epochAt(prefix.end() - 1).stream().anyMatch(epoch -> epoch == prefix.epoch());
+                && hasEntry(prefix.end() - 1, prefix.epoch());
     }
 
     // --- following the log
@@ -162,10 +160,19 @@ public final class MeasuredAges {
                 .map(Stream::of)
                 .orElseGet(() -> formerNotes.stream().flatMap(former -> former.load().stream()))
                 .map(AgesFile::parse)
-                .filter(file -> file.logId().equals(logId))
+                .filter(file -> file.logId().equals(logId) || isRestored(file))
                 .map(this::ofPresentEntries)
                 .reduce(Ages.NONE, Ages::merged);
         return file(logId, stored);
+    }
+
+    /** A restore brings the ages along, and the log gets its new id only later. */
+    private boolean isRestored(AgesFile file) {
+        return hasEntry(file.ages().end() - 1, file.epoch());
+    }
+
+    private boolean hasEntry(long offset, long epoch) {
+        return log.epochAt(offset).equals(OptionalLong.of(epoch));
     }
 
     /** A log that has lost its last entries gives their offsets to new ones, in a later epoch. */

@@ -75,18 +75,20 @@ public final class Expiry {
     private void expire(String selection) {
         Expire rule = rules.ruleOf(selection).orElseThrow();
         Erasure erasure = new Erasure(selection, ages.olderThan(rule.age().ms()));
-        boolean hasExpiredSpan = unexpired.joinBelow(selection, erasure.before());
+        unexpired.joinBelow(selection, erasure.before());
         long first = unexpired.first(selection);
         if (!primary.isEstablished()
                 || first >= erasure.before()
                 || clock.nowMs() < dueMs.getOrDefault(selection, Long.MIN_VALUE)) {
             return;
         }
-        boolean isAppended =
-                requests.expire(erasure, first, first < log.start() && hasExpiredSpan, "expired after " + rule.age());
-        if (isAppended || first < log.start()) {
-            dueMs.put(
-                    selection, clock.nowMs() + Math.min(MAX_STEP_MS, rule.age().ms() / UnexpiredMessages.SPANS));
+        // Nobody can look into a trimmed span, so it waits until one erasure is likely to cover it.
+        long spanMs = rule.age().ms() / UnexpiredMessages.SPANS;
+        boolean isTrimmed = first < log.start();
+        boolean isOverdue = first < ages.olderThan(rule.age().ms() + spanMs);
+        boolean isAppended = requests.expire(erasure, first, isTrimmed && isOverdue, "expired after " + rule.age());
+        if (isAppended || isTrimmed) {
+            dueMs.put(selection, clock.nowMs() + Math.min(MAX_STEP_MS, spanMs));
         } else {
             unexpired.forget(erasure);
         }

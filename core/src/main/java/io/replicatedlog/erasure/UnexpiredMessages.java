@@ -30,6 +30,8 @@ final class UnexpiredMessages {
 
     private static final long NOTE_PERIOD_MS = 60_000;
 
+    private static final String EPOCH = " in epoch ";
+
     private final StreamRules rules;
     private final ShownRecords shown;
     private final Note note;
@@ -42,6 +44,9 @@ final class UnexpiredMessages {
 
     /** All committed entries below this offset were read. */
     private long readEnd;
+
+    /** Of the entry before {@link #readEnd}. */
+    private long readEpoch;
 
     private long notedEnd;
     private long noteDueMs = Long.MIN_VALUE;
@@ -72,17 +77,35 @@ final class UnexpiredMessages {
             logId = Optional.of(present);
             remember();
         }
+        forgetLostEntries();
         long nowMs = clock.nowMs();
         long start = shown.log().start();
         if (readEnd < start) {
             rules.selections().forEach(selection -> add(selection, readEnd, start - 1, nowMs));
-            readEnd = start;
+            readUpTo(start);
         }
         long end = shown.readers().end(ReadLevel.COMMITTED);
         while (readEnd < end && read(shown.page(readEnd, end, ReadLevel.COMMITTED), nowMs)) {
             writeDownIfDue();
         }
         writeDownIfDue();
+    }
+
+    private void readUpTo(long end) {
+        readEpoch = shown.log().epochBefore(end);
+        readEnd = end;
+    }
+
+    /** A log that has lost its last entries gives their offsets to new ones, in a later epoch. */
+    private void forgetLostEntries() {
+        if (shown.log().epochBefore(readEnd) != readEpoch) {
+            readUpTo(shown.log().stepBack(readEnd, readEpoch));
+            spans.values().forEach(known -> {
+                known.removeIf(span -> span.first >= readEnd);
+                known.forEach(span -> span.last = Math.min(span.last, readEnd - 1));
+            });
+            spans.values().removeIf(Deque::isEmpty);
+        }
     }
 
     private boolean read(Records records, long nowMs) {
@@ -94,6 +117,7 @@ final class UnexpiredMessages {
                 rules.selectionOf(stream).ifPresent(selection -> add(selection, readEnd, readEnd, nowMs));
             }
         }
+        readUpTo(readEnd);
         return !records.isEmpty();
     }
 
@@ -130,22 +154,17 @@ final class UnexpiredMessages {
         return spans.get(selection).getFirst().first;
     }
 
-    /**
-     * Joins the spans that have expired, so that their number stays small on a node that appends no erasure.
-     *
-     * @return whether there is such a span
-     */
-    boolean joinBelow(String selection, long before) {
+    /** Joins the spans that have expired, so that their number stays small on a node that appends no erasure. */
+    void joinBelow(String selection, long before) {
         Deque<Span> known = spans.get(selection);
         Span first = known.removeFirst();
         while (!known.isEmpty() && known.getFirst().last < before) {
             first.last = known.removeFirst().last;
         }
         known.addFirst(first);
-        return first.last < before;
     }
 
-    /** The first line of the note. */
+    /** Begins the note. Release 0.11.0 wrote no epoch after it. */
     private String subject() {
         return logId.orElseThrow() + " " + rules.protect() + " " + rules.expiryText();
     }
@@ -154,7 +173,9 @@ final class UnexpiredMessages {
         spans.clear();
         readEnd = 0;
         List<String> lines = note.load().map(text -> text.lines().toList()).orElse(List.of());
-        if (lines.size() >= 2 && lines.get(0).equals(subject())) {
+        String[] head = lines.isEmpty() ? new String[] {""} : lines.getFirst().split(EPOCH);
+        if (lines.size() >= 2 && head[0].equals(subject())) {
+            readEpoch = head.length > 1 ? Long.parseLong(head[1]) : Long.MAX_VALUE;
             readEnd = Long.parseLong(lines.get(1));
             for (String line : lines.subList(2, lines.size())) {
                 String[] parts = line.split(" ");
@@ -167,7 +188,7 @@ final class UnexpiredMessages {
 
     private void writeDownIfDue() {
         if (readEnd != notedEnd && clock.nowMs() >= noteDueMs) {
-            StringBuilder text = new StringBuilder(subject() + "\n" + readEnd + "\n");
+            StringBuilder text = new StringBuilder(subject() + EPOCH + readEpoch + "\n" + readEnd + "\n");
             spans.forEach((selection, known) ->
                     known.forEach(span -> text.append(selection + " " + span.first + " " + span.last + "\n")));
             note.store(text.toString());

@@ -26,15 +26,15 @@ class UnexpiredMessagesTest {
 
     /** The spans are 0 to 1, 2 and 3. */
     @ParameterizedTest
-    @CsvSource({"1, false", "2, true", "3, true"})
-    void shouldKeepWhatHasNotExpired(long before, boolean hasExpiredSpan) {
+    @CsvSource({"1", "2", "3"})
+    void shouldKeepWhatHasNotExpired(long before) {
         for (long pauseMs : List.of(1_000L, 1_001L, 1_001L, 0L)) {
             sample.append("mail", "m");
             unexpired.follow(LOG);
             time.advance(pauseMs);
         }
 
-        assertThat(unexpired.joinBelow("mail", before)).isEqualTo(hasExpiredSpan);
+        unexpired.joinBelow("mail", before);
         unexpired.forget(new Erasure("mail", before));
 
         assertThat(unexpired.first("mail")).isEqualTo(before);
@@ -62,8 +62,8 @@ class UnexpiredMessagesTest {
 
         assertThat(unexpired.selections()).containsExactly("cart", "mail");
         assertThat(unexpired.first("mail")).isZero();
-        assertThat(List.of(unexpired.joinBelow("mail", 1), unexpired.joinBelow("mail", 2)))
-                .containsExactly(false, true);
+        unexpired.forget(new Erasure("mail", 1));
+        assertThat(unexpired.first("mail")).isEqualTo(1);
     }
 
     @ParameterizedTest

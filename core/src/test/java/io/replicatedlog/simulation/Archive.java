@@ -15,7 +15,7 @@ final class Archive {
 
     private final List<String> messages = new ArrayList<>();
 
-    /** The time at which each offset was first seen in a log, or the first one with the same timestamp. */
+    /** The time at which each offset was first seen in a log. */
     private final List<Long> appendedMs = new ArrayList<>();
 
     /** The highest start of all logs when each entry was first seen to be committed. */
@@ -25,7 +25,6 @@ final class Archive {
     private final NavigableMap<Long, Erasure> erasures = new TreeMap<>();
 
     private long highestStart;
-    private long lastTimestamp;
 
     /** Copies new entries of a log. Called after each step, before the next step can trim them. */
     void update(Log log, long committed, long nowMs) {
@@ -37,10 +36,6 @@ final class Archive {
         if (count > 0) {
             log.read(messages.size(), count, Integer.MAX_VALUE).forEach(entry -> {
                 entry.asErasure().ifPresent(erasure -> erasures.put(entry.offset(), erasure));
-                if (entry.timestamp() == lastTimestamp) {
-                    appendedMs.set(messages.size(), appendedMs.get(messages.size() - 1));
-                }
-                lastTimestamp = entry.timestamp();
                 messages.add(Attempt.messageOf(entry));
                 startAtCommit.add(highestStart);
             });
@@ -57,10 +52,7 @@ final class Archive {
         return offset < startAtCommit.size() ? startAtCommit.get((int) offset) : Long.MAX_VALUE;
     }
 
-    /**
-     * The time since the append of an entry. Timestamps stand still while the primary's clock is behind the last one, and retention
-     * tolerates that error, so such entries count as appended together.
-     */
+    /** The time since the append of an entry. */
     long ageMs(long offset, long nowMs) {
         return nowMs - appendedMs.get((int) offset);
     }

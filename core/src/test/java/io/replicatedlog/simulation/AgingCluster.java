@@ -1,0 +1,211 @@
+package io.replicatedlog.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.ReplicatedLogException;
+import io.replicatedlog.primary.Append;
+import io.replicatedlog.primary.AppendStreams;
+import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.retention.Retention;
+import io.replicatedlog.retention.TooYoungException;
+import io.replicatedlog.retention.TrimRequests;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Nodes with {@link AgeRules}, a client that appends and retries, an operator who trims, and faults that the test starts. */
+final class AgingCluster {
+
+    private static final Pace PACE = new Pace(400, 200, 200, 10, 200, 100, 200, 1_000, 1_000);
+    private static final long MAX_FAULT_MS = 3_000;
+    private static final long PATIENCE_MS = 30_000;
+
+    private final Random random;
+    private final Run run;
+    private final Cluster cluster;
+    private final AgeRules rules;
+    private final AgeInvariants invariants;
+
+    /** The number of keys that were used. */
+    private int keys;
+
+    /** A log in which nothing happens must age too. */
+    private boolean isIdle;
+
+    AgingCluster(Random random) {
+        this.random = random;
+        run = new Run(Kind.FILE, PACE, random);
+        run.invariants.skip(); // they need the usual clients
+        cluster = new Cluster(run, 3, new Retention.Limits(OptionalLong.empty(), OptionalLong.empty()));
+        rules = AgeRules.draw(random);
+        invariants = new AgeInvariants(rules, cluster, run.time);
+        cluster.nodes.forEach(rules::configure);
+        cluster.nodes.forEach(Node::startIfDown);
+        run.time.afterEachStep(invariants::checkNothingIsEarly);
+        run.repeat(() -> atPrimary(this::appendOrRetry));
+        if (!rules.hasRetention()) {
+            trimRegularly();
+        }
+    }
+
+    long nowMs() {
+        return run.time.nowMs();
+    }
+
+    void runFor(long ms) {
+        run.time.runFor(ms);
+    }
+
+    // --- clients
+
+    private void atPrimary(Consumer<Node> request) {
+        cluster.primaries().stream().filter(node -> !node.machine.isPaused()).forEach(node -> {
+            try {
+                request.accept(node);
+            } catch (ReplicatedLogException rejected) {
+                // The next request follows soon.
+            }
+        });
+    }
+
+    private void appendOrRetry(Node primary) {
+        if (!isIdle) {
+            int number = keys > 0 && random.nextBoolean() ? keys - 1 - random.nextInt(Math.min(keys, 100)) : keys++;
+            append(primary, "key" + number, number % 3 == 0 ? AgeRules.EXPIRING : "orders", "message " + number);
+        }
+    }
+
+    private static void append(Node primary, String key, String stream, String message) {
+        primary.process()
+                .intake()
+                .append(
+                        new Append(
+                                key,
+                                OptionalLong.empty(),
+                                List.of(message.getBytes(UTF_8)),
+                                new AppendStreams(List.of(stream), Map.of()),
+                                new WriteQuorum(2),
+                                Set.of(),
+                                Optional.empty(),
+                                SpanContext.getInvalid(),
+                                "",
+                                Entry.Kind.MESSAGE),
+                        OptionalInt.empty());
+    }
+
+    private void trimRegularly() {
+        atPrimary(primary -> {
+            TrimRequests trims = primary.process().trims();
+            try {
+                trims.carryOut(trims.check(primary.committed()), "");
+            } catch (TooYoungException e) {
+                trims.carryOut(trims.check(e.allowed()), "");
+            }
+        });
+        run.time.after(400, this::trimRegularly);
+    }
+
+    // --- faults
+
+    /**
+     * Moves some clocks, and hits one node. Each start of a node may lose or damage its indexes.
+     *
+     * @return the time after which the fault ends
+     */
+    long startFault() {
+        cluster.nodes.stream().filter(_ -> random.nextInt(3) == 0).forEach(this::jumpClock);
+        isIdle = random.nextInt(5) == 0;
+        Node node = random.nextBoolean() ? cluster.primary().orElseGet(cluster::randomNode) : cluster.randomNode();
+        long forMs = random.nextLong(MAX_FAULT_MS);
+        if (node.isUp() && !node.machine.isPaused()) {
+            hit(node, forMs);
+        }
+        return forMs;
+    }
+
+    /** By about an age of the rules, or by far more. */
+    private void jumpClock(Node node) {
+        long mostMs = random.nextInt(4) == 0 ? Duration.ofDays(400).toMillis() : AgeRules.LONGEST_MS;
+        node.machine.jumpClock(random.nextLong(-mostMs, mostMs));
+    }
+
+    private void hit(Node node, long forMs) {
+        switch (random.nextInt(6)) {
+            case 0 -> node.kill();
+            case 1 -> node.stopMachine();
+            case 2 -> node.machine.pause();
+            case 3 -> isolate(node, true);
+            default -> {
+                if (cluster.nodes.stream().allMatch(one -> one.knowsLog() && one.disk.isComplete())) {
+                    node.loseStorage();
+                }
+            }
+        }
+        run.time.after(forMs, () -> repair(node));
+    }
+
+    private void isolate(Node node, boolean isCut) {
+        for (Node other : cluster.nodes) {
+            cluster.wire(node, other).block(isCut);
+            cluster.wire(other, node).block(isCut);
+        }
+    }
+
+    private void repair(Node node) {
+        isolate(node, false);
+        if (node.machine.isPaused()) {
+            node.machine.resume();
+        }
+        node.startIfDown();
+    }
+
+    /** Ends all faults, except those of the clocks, and waits until each node has caught up. */
+    void heal() {
+        run.heal();
+        cluster.nodes.forEach(this::repair);
+        assertThat(run.time.runUntil(this::isWell, PATIENCE_MS))
+                .as(
+                        "the nodes recover: %s",
+                        cluster.nodes.stream().map(Node::describe).toList())
+                .isTrue();
+    }
+
+    private boolean isWell() {
+        return cluster.primaries().size() == 1
+                && cluster.primary().filter(Node::acceptsAppends).isPresent()
+                && cluster.nodes.stream()
+                        .allMatch(node -> node.disk.isComplete()
+                                && node.committed() == invariants.committed().size());
+    }
+
+    // --- checks
+
+    /** Checks that whatever was committed before a time, and is overdue, has gone. It uses a key for that. */
+    void checkGoneIfCommittedBefore(long beforeMs) {
+        invariants.checkTrimsAndExpiry(beforeMs);
+        List<Entry> overdue = invariants.overdueKeys(beforeMs);
+        Node primary = cluster.primary().orElseThrow();
+        if (!overdue.isEmpty() && !isInFlight(primary)) {
+            Entry last = overdue.getLast();
+            long end = primary.log().end();
+            append(primary, last.key(), last.stream(), last.message());
+            assertThat(primary.log().end())
+                    .as("the end of the log after another use of the key at offset %d", last.offset())
+                    .isEqualTo(end + 1);
+        }
+    }
+
+    /** An uncommitted entry may have used the key again. */
+    private static boolean isInFlight(Node primary) {
+        return primary.committed() < primary.log().end();
+    }
+}
