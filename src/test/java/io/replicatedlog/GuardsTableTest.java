@@ -27,6 +27,7 @@ class GuardsTableTest {
             "POST /api/v1/ingest/{name}",
             "POST /api/v1/ingest/{name}/v1/logs",
             "POST /api/v1/streams/{name}",
+            "POST /api/v1/backup/result",
             "POST /api/v1/cluster/primary",
             "POST /api/v1/cluster/nodes",
             "POST /api/v1/consumers/{name}/errors",

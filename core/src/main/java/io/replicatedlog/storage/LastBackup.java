@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The last complete backup that a node has sent. The node does not know whether the client has kept it.
+ * The last backup that a client has reported to a node as stored.
  *
  * @param before the end of its entries
  * @param atMs in milliseconds since 1970-01-01 UTC

@@ -1,7 +1,5 @@
 package io.replicatedlog.api.read;
 
-import static io.replicatedlog.metrics.ReplicationMeters.described;
-
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LogIds;
@@ -22,13 +20,9 @@ import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.BackupStream;
-import io.replicatedlog.storage.LastBackup;
-import io.replicatedlog.storage.Storage;
 import io.replicatedlog.time.Clock;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.event.Observes;
-import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.GET;
@@ -46,7 +40,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.logging.Logger;
-import org.eclipse.microprofile.metrics.MetricRegistry;
 
 /**
  * {@code GET /api/v1/backup}: all committed entries as records, from any node. A majority confirms the end, unless the level is
@@ -68,9 +61,6 @@ public class BackupResource {
     private Log log;
 
     @Inject
-    private Storage storage;
-
-    @Inject
     private ShownRecords shown;
 
     @Inject
@@ -87,19 +77,6 @@ public class BackupResource {
 
     @Inject
     private NodeConfig config;
-
-    @Inject
-    private MetricRegistry registry;
-
-    private volatile double completedSeconds = Double.NaN;
-
-    void register(@Observes Startup startup) {
-        registry.gauge(
-                described(
-                        "replicatedlog.last.backup.timestamp.seconds",
-                        "When this node has last sent a complete backup; NaN for never"),
-                () -> completedSeconds);
-    }
 
     @GET
     @LogIds.Linearizable
@@ -158,9 +135,6 @@ public class BackupResource {
         StreamingOutput output = out -> {
             try {
                 stream.write(out, hold::advance);
-                long nowMs = Clock.SYSTEM.wallClockMs();
-                completedSeconds = nowMs / 1e3;
-                storage.sent(new LastBackup(id, end, nowMs));
                 LOG.info(() -> "Backup completed: offsets [" + first + ", " + end + ")");
             } catch (IOException | RuntimeException e) {
                 LOG.info(() -> "Backup of offsets [" + first + ", " + end + ") failed: " + e.getMessage());

@@ -19,7 +19,6 @@ import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.settings.NodeConfigReader;
-import io.replicatedlog.storage.LastBackup;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.time.Clock;
 import jakarta.servlet.http.HttpServletRequest;
@@ -81,7 +80,6 @@ class BackupResourceTest {
         WaitingReaders readers =
                 new WaitingReaders(1, level -> level == ReadLevel.LOCAL ? log.end() : committed, Runnable::run);
         inject("log", log);
-        inject("storage", storage);
         inject("identity", storage.identity());
         inject("readers", readers);
         inject("shown", new ShownRecords(log, readers, () -> {}));
@@ -172,17 +170,14 @@ class BackupResourceTest {
         assertThat(trimAll()).isEqualTo(5);
     }
 
+    /** The client's disk may be full. */
     @Test
-    void shouldRememberOnlyABackupThatWasSentCompletely() throws IOException {
+    void shouldNotCountABackupThatItHasOnlySent() throws IOException {
         request(null, "committed");
-        OutputStream gone = OutputStream.nullOutputStream();
-        gone.close();
-
-        assertThatThrownBy(() -> body().write(gone)).isInstanceOf(IOException.class);
-        assertThat(storage.lastBackup()).isEmpty();
 
         receive();
-        assertThat(storage.lastBackup()).get().extracting(LastBackup::before).isEqualTo(4L);
+
+        assertThat(storage.lastBackup()).isEmpty();
     }
 
     @Test
@@ -191,7 +186,6 @@ class BackupResourceTest {
         log.truncate(3);
 
         assertThatThrownBy(this::receive).hasMessageContaining("was replaced");
-        assertThat(storage.lastBackup()).isEmpty();
     }
 
     @ParameterizedTest

@@ -6,28 +6,44 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An empty file {@code TIME-AGE.keep}, which records the age of an {@link Archive}. A locked bucket can neither change nor delete
- * a file. So each change adds a file, and the one with the latest time counts.
+ * An empty file {@code TIME-AGE.keep} or {@code TIME-AGE.erase}, which records a setting of an {@link Archive}. A locked bucket can
+ * neither change nor delete a file. So each change adds a file, and the one with the latest time counts.
  *
  * @param sinceMs the time of the change, in whole seconds
  */
-record AgeFile(long sinceMs, Age age) {
+record AgeFile(Kind kind, long sinceMs, Age age) {
 
-    private static final Pattern NAME = Pattern.compile(PartFile.TIME + "-([0-9a-z]+)\\.keep");
+    private static final Pattern NAME = Pattern.compile(PartFile.TIME + "-([0-9a-z]+)\\.(keep|erase)");
+
+    /** The settings, named like the extensions of their files. */
+    enum Kind {
+        /** How long the bytes of erased messages stay. */
+        ERASE("erased messages"),
+        /** The age below which no prune deletes an entry. */
+        KEEP("its entries");
+
+        private final String kept;
+
+        Kind(String kept) {
+            this.kept = kept;
+        }
+    }
 
     /** The file that counts; of two with the same time, the one with the longer age. Empty for a backup file. */
-    static Optional<AgeFile> of(Path archive) throws IOException {
+    static Optional<AgeFile> of(Path archive, Kind kind) throws IOException {
         if (!Files.isDirectory(archive)) {
             return Optional.empty();
         }
         try (Stream<Path> files = Files.list(archive)) {
             return files.flatMap(file -> parse(file).stream())
+                    .filter(file -> file.kind == kind)
                     .max(Comparator.comparingLong(AgeFile::sinceMs).thenComparingLong(file -> file.age.ms()));
         }
     }
@@ -35,32 +51,34 @@ record AgeFile(long sinceMs, Age age) {
     /** Empty for a file with another name. */
     static Optional<AgeFile> parse(Path file) {
         Matcher name = NAME.matcher(file.getFileName().toString());
+        if (!name.matches()) {
+            return Optional.empty();
+        }
+        Kind kind = Kind.valueOf(name.group(3).toUpperCase(Locale.ROOT));
         try {
-            return name.matches()
-                    ? Age.parseOrForever(name.group(2)).map(age -> new AgeFile(PartFile.ms(name.group(1)), age))
-                    : Optional.empty();
+            return Age.parseOrForever(name.group(2)).map(age -> new AgeFile(kind, PartFile.ms(name.group(1)), age));
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
     }
 
-    /** A file that replaces the present one, also if the clock is behind. */
-    static AgeFile after(Optional<AgeFile> present, Age age, long nowMs) {
+    /** This file with a time that replaces the present one, also if the clock is behind. */
+    AgeFile after(Optional<AgeFile> present) {
         long earliestMs = present.map(file -> file.sinceMs + 1_000).orElse(0L);
-        return new AgeFile(Math.max(earliestMs, nowMs / 1_000 * 1_000), age);
+        return new AgeFile(kind, Math.max(earliestMs, sinceMs / 1_000 * 1_000), age);
     }
 
     String fileName() {
-        return PartFile.time(sinceMs) + "-" + age.text() + ".keep";
+        return PartFile.time(sinceMs) + "-" + age.text() + "." + kind.name().toLowerCase(Locale.ROOT);
     }
 
     /** A line for the operator. */
     String describe(Path archive) {
-        return archive + " keeps its entries " + duration();
+        return archive + " keeps " + what();
     }
 
-    /** Like {@code for 7 years}. */
-    String duration() {
-        return (age.isForever() ? "" : "for ") + age.inWords();
+    /** Like {@code its entries for 7 years}. */
+    String what() {
+        return kind.kept + (age.isForever() ? " " : " for ") + age.inWords();
     }
 }

@@ -9,10 +9,11 @@ import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A backup in a directory of files that only a {@link Rewrite} replaces: {@link PartFile}s, their lists of erasures ({@link Summary}),
+ * A backup in a directory of files that only a {@link Rewrite} or a {@link Merge} replaces: {@link PartFile}s, their lists of erasures ({@link Summary}),
  * {@link Gap}s and {@link AgeFile}s. Files with other names are ignored. Parts may overlap, as after two machines have saved the same entries.
  * A backup file is read as an archive with one part. Immutable.
  */
@@ -94,7 +95,13 @@ public final class Archive {
      */
     public static Archive open(Path path) throws IOException {
         if (Files.isDirectory(path)) {
-            return find(path)
+            // A listing during a merge can miss the new part and the deleted ones; the next one has the new part.
+            return of(
+                            path,
+                            Stream.concat(list(path).stream(), list(path).stream())
+                                    .distinct()
+                                    .sorted()
+                                    .toList())
                     .orElseThrow(() -> new ArchiveException("The directory " + path + " has no part of an archive"));
         }
         if (Files.exists(path) && !Files.isRegularFile(path)) {
@@ -129,10 +136,16 @@ public final class Archive {
 
     /** Empty if the directory has no part. */
     static Optional<Archive> find(Path directory) throws IOException {
-        List<Path> files;
+        return of(directory, list(directory));
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
-            files = all.sorted().toList();
+            return all.sorted().toList();
         }
+    }
+
+    private static Optional<Archive> of(Path directory, List<Path> files) throws ArchiveException {
         List<PartFile> parts =
                 files.stream().flatMap(file -> PartFile.parse(file).stream()).toList();
         if (parts.isEmpty()) {
@@ -155,6 +168,10 @@ public final class Archive {
         return Optional.of(new Archive(directory, log, parts, accepted, Optional.empty()));
     }
 
+    Path path() {
+        return path;
+    }
+
     public UUID log() {
         return log;
     }
@@ -165,6 +182,15 @@ public final class Archive {
 
     public long end() {
         return last().end();
+    }
+
+    /** The end of the last part with an erasure; 0 for none. */
+    long erasuresEnd() {
+        return parts.stream()
+                .filter(part -> part.erasures() > 0)
+                .mapToLong(PartFile::end)
+                .max()
+                .orElse(0);
     }
 
     /** By their first offsets. */
@@ -235,7 +261,7 @@ public final class Archive {
                 throw new ArchiveException(missing(gap));
             }
             if (gap.from() > 0) {
-                notes.accept(path + " has an accepted gap: it lacks " + gap.entries());
+                notes.accept(path + " has an accepted gap: it lacks " + gap.entries() + ". " + Gap.ERASURES);
             }
         }
     }
@@ -288,6 +314,22 @@ public final class Archive {
             }
         }
         return all;
+    }
+
+    /** Returns whether a part still has a message that the archive's own erasures select. */
+    boolean hasErasedMessages(Consumer<Records> progress) throws IOException {
+        return hasMessagesOf(erasures(0), progress);
+    }
+
+    boolean hasMessagesOf(Erasures erasures, Consumer<Records> progress) throws IOException {
+        boolean[] has = {false};
+        if (!erasures.isEmpty()) {
+            read(Selection.from(0), (previousEpoch, records) -> {
+                progress.accept(records);
+                has[0] = has[0] || erasures.applyWithCopies(records) != records;
+            });
+        }
+        return has[0];
     }
 
     /** Passes on the entries from an offset on that are erasures, in order. */
@@ -392,10 +434,21 @@ public final class Archive {
         return summary;
     }
 
-    /** Sees one version of the part, even if it is replaced meanwhile. */
+    /** Sees one version of the part, even if it is replaced or merged meanwhile. */
     private Content read(PartFile part, long from, long end, Reader reader) throws IOException {
-        try (FileChannel file = FileChannel.open(part.file())) {
-            long[] epoch = {header(part).previousEpoch()};
+        FileChannel file;
+        try {
+            file = FileChannel.open(part.file());
+        } catch (NoSuchFileException e) {
+            PartFile merged = (ofFile.isPresent() ? this : open(path))
+                    .parts.stream()
+                            .filter(other -> other.contains(part) && !other.equals(part))
+                            .max(Comparator.comparingLong(other -> other.end() - other.from()))
+                            .orElseThrow(() -> e);
+            return read(merged, Math.max(from, part.from()), Math.min(end, part.end()), reader);
+        }
+        try (file) {
+            long[] epoch = {header(part, file).previousEpoch()};
             Content content = BackupFile.finished(file, records -> {
                 Records wanted = within(records, from, Math.min(end, part.end()));
                 if (!wanted.isEmpty()) {
@@ -417,11 +470,9 @@ public final class Archive {
         }
     }
 
-    private static Part header(PartFile part) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(part.file())) {
-            bytes = in.readNBytes(Part.BEGIN_BYTES);
-        }
+    private static Part header(PartFile part, FileChannel file) throws IOException {
+        byte[] bytes = Channels.newInputStream(file).readNBytes(Part.BEGIN_BYTES);
+        file.position(0);
         Part header =
                 Part.decode(ByteBuffer.allocate(Part.BEGIN_BYTES).put(bytes).rewind(), 0);
         if (!header.log().equals(part.log()) || header.from() != part.from()) {

@@ -2,6 +2,7 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ public record ArchiveCopy(
                 requireContinuation(found.get(), source, section.from);
             }
             source.requireParts(found.isEmpty() ? range.from().orElse(0) : from, section.end, reports.notes());
-            if (found.isPresent() && !acceptsErased && !erasures.isEmpty()) {
+            if (found.isPresent() && !acceptsErased) {
                 requireClean(found.get(), erasures, reports.progress("Checking"));
             }
             if (found.isEmpty() && range.from().isEmpty() && from > 0 && Files.isDirectory(backup)) {
@@ -57,7 +58,9 @@ public record ArchiveCopy(
             if (successor.isEmpty()) { // a successor has inherited them
                 section.reportLaterErasures();
             }
-            passAgeOn(writer);
+            for (AgeFile.Kind kind : AgeFile.Kind.values()) {
+                passOn(kind, writer);
+            }
             Consumer<Records> progress = reports.progress("Copying").andThen(section::countBlank);
             source.read(Archive.Selection.between(from, section.end), (previousEpoch, records) -> {
                 if (records.first() > writer.end()) {
@@ -67,6 +70,7 @@ public record ArchiveCopy(
                 writer.add(source.log(), previousEpoch, erasures.applyWithCopies(records));
             });
             writer.finish();
+            passAgesOn(source, found, writer);
             section.reportBlank();
         }
     }
@@ -94,22 +98,32 @@ public record ArchiveCopy(
 
     /** A copy only adds parts, so it cannot take a message out of an existing archive. */
     private void requireClean(Archive found, Erasures erasures, Consumer<Records> progress) throws IOException {
-        found.read(Archive.Selection.from(0), (previousEpoch, records) -> {
-            progress.accept(records);
-            if (erasures.applyWithCopies(records) != records) {
-                throw new ArchiveException(directory + " has messages that are erased, and a copy changes no part."
-                        + " Nothing was copied; copy " + backup + " into a new directory, and then delete " + directory
-                        + ". To join backups first, use --accept-erased, and copy the result into a new directory");
-            }
-        });
+        if (found.hasMessagesOf(erasures, progress)) {
+            throw new ArchiveException(directory + " has messages that are erased, and a copy changes no part."
+                    + " Nothing was copied; copy " + backup + " into a new directory, and then delete " + directory
+                    + ". To join backups first, use --accept-erased, and copy the result into a new directory");
+        }
     }
 
-    /** A copy never shortens the age of the archive that it extends. */
-    private void passAgeOn(ArchiveWriter writer) throws IOException {
-        long ownMs = AgeFile.of(directory).map(own -> own.age().ms()).orElse(0L);
-        Optional<AgeFile> age = AgeFile.of(backup).filter(given -> given.age().ms() > ownMs);
+    /** A copy never shortens a setting of the archive that it extends. */
+    private void passOn(AgeFile.Kind kind, ArchiveWriter writer) throws IOException {
+        Optional<AgeFile> own = AgeFile.of(directory, kind);
+        // An archive that stores no period has the default, or needs the operator's choice.
+        boolean isChosen =
+                kind == AgeFile.Kind.KEEP || own.isPresent() || writer.found().isEmpty();
+        long ownMs = own.map(file -> file.age().ms()).orElse(isChosen ? -1 : Age.FOREVER.ms() - 1);
+        Optional<AgeFile> age =
+                AgeFile.of(backup, kind).filter(given -> given.age().ms() > ownMs);
         if (age.isPresent()) {
-            writer.keep(age.get());
+            writer.keep(age.get().after(own));
+        }
+    }
+
+    private void passAgesOn(Archive source, Optional<Archive> found, ArchiveWriter writer) throws IOException {
+        ArchiveAges given = ArchiveAges.of(source);
+        if (given.entries().end() > 0) {
+            ArchiveAges own = found.isPresent() ? ArchiveAges.of(found.get()) : ArchiveAges.NONE;
+            own.withEntriesOf(given, Archive.open(directory)).store(writer, source.log());
         }
     }
 }

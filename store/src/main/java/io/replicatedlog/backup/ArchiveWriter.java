@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -44,9 +43,6 @@ final class ArchiveWriter implements Closeable {
 
     private static final String LOCK = ".lock";
     private static final String INCOMPLETE = ".incomplete";
-
-    /** Names the replaced parts. An upload overwrites only these, so that damage never reaches a bucket, and then deletes the list. */
-    private static final String REWRITTEN = ".rewritten";
 
     private final Path directory;
     private final long partBytes;
@@ -125,7 +121,7 @@ final class ArchiveWriter implements Closeable {
         publish(new byte[0], directory.resolve(gap.fileName()));
     }
 
-    /** Records an age of the archive. */
+    /** Records a setting of the archive. */
     void keep(AgeFile age) throws IOException {
         finish();
         publish(new byte[0], directory.resolve(age.fileName()));
@@ -141,9 +137,7 @@ final class ArchiveWriter implements Closeable {
                 markers.add(new Gap(archive.log(), 0, start));
                 accept(markers.getLast());
             }
-            Path part = archive.parts().get(i).file();
-            Files.deleteIfExists(Summary.listOf(part));
-            Files.deleteIfExists(part);
+            delete(archive.parts().get(i));
         }
         for (Gap marker : markers) {
             if (marker.end() < start) {
@@ -209,10 +203,14 @@ final class ArchiveWriter implements Closeable {
         end = records.end();
     }
 
+    private Path unfinishedName() {
+        return PartFile.in(directory, header.log(), header.from(), end, summary);
+    }
+
     /** Completes the unfinished part, if there is one. */
     void finish() throws IOException {
         if (out != null) {
-            Path part = PartFile.in(directory, header.log(), header.from(), end, summary);
+            Path part = unfinishedName();
             try (FileChannel whole = out) {
                 out = null;
                 write(Part.end(end, crc), whole);
@@ -224,11 +222,46 @@ final class ArchiveWriter implements Closeable {
         }
     }
 
-    /** Must precede {@link #replace}, so that no crash hides a replaced part from the upload. */
-    void announceReplacing(List<PartFile> parts) throws IOException {
-        Set<String> names = new TreeSet<>(lines(directory.resolve(REWRITTEN)));
-        parts.forEach(part -> names.add(part.file().getFileName().toString()));
-        store(REWRITTEN, names);
+    /** Discards the unfinished part, if there is one. */
+    void discard() throws IOException {
+        try (FileChannel _ = out) {
+            out = null;
+        }
+    }
+
+    /** Returns whether one part may have this size, and span this time. */
+    boolean fits(long bytes, long spanMs) {
+        return bytes <= partBytes && spanMs < partMs;
+    }
+
+    /** Adds a part with the entries of adjacent ones. */
+    PartFile merge(Archive archive, List<PartFile> parts) throws IOException {
+        finish();
+        long archiveEnd = end;
+        try {
+            History history = new History();
+            for (PartFile part : parts) {
+                archive.read(part, (previousEpoch, records) -> {
+                    history.add(part.file(), previousEpoch, records);
+                    if (out == null) {
+                        begin(new Part(part.log(), part.from(), previousEpoch, RecordFormat.VERSION));
+                    }
+                    write(records);
+                });
+            }
+            PartFile merged = PartFile.parse(unfinishedName()).orElseThrow();
+            finish();
+            return merged;
+        } finally {
+            end = archiveEnd;
+            discard();
+        }
+    }
+
+    void delete(PartFile part) throws IOException {
+        Files.deleteIfExists(Summary.listOf(part.file()));
+        Files.deleteIfExists(part.file());
+        afterStep.run();
     }
 
     /** @param edit keeps all that the part's name says: offsets, times and erasures */
@@ -251,11 +284,15 @@ final class ArchiveWriter implements Closeable {
         }
     }
 
-    /** Creates or replaces a small file. */
     void store(String name, Collection<String> lines) throws IOException {
+        store(name, (String.join("\n", lines) + "\n").getBytes(ISO_8859_1));
+    }
+
+    /** Creates or replaces a small file. */
+    void store(String name, byte[] content) throws IOException {
         finish();
         try (FileChannel file = create()) {
-            write(ISO_8859_1.encode(String.join("\n", lines) + "\n"), file);
+            write(ByteBuffer.wrap(content), file);
             publish(file, directory.resolve(name), ATOMIC_MOVE);
         }
     }
@@ -309,9 +346,7 @@ final class ArchiveWriter implements Closeable {
     @Override
     public void close() throws IOException {
         try (lock) {
-            if (out != null) {
-                out.close();
-            }
+            discard();
             Files.deleteIfExists(directory.resolve(INCOMPLETE));
             PosixFiles.giveFilesToOwnerOf(directory);
         }

@@ -1,9 +1,9 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.RetentionAge;
-import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,70 +13,10 @@ import java.util.function.Consumer;
 /** The operator's tasks with an {@link Archive}. Their reports go where those of {@link Backups} go. */
 public record Archives(Backups reports) {
 
-    /**
-     * Creates or extends an archive.
-     *
-     * @param acceptsGaps whether to continue although entries were trimmed
-     * @param keep the archive's age from now on; empty to leave the age as it is
-     * @param eraseAfter the age from which the messages of an erasure are removed from the parts
-     * @return the lines for the operator
-     */
-    public List<String> save(BackupSource node, Path directory, boolean acceptsGaps, Optional<Age> keep, Age eraseAfter)
-            throws IOException {
+    /** Creates or extends an archive. */
+    public void save(BackupSource node, ArchiveBackup.Options options) throws IOException {
         reports.reached().accept("the archive is valid, and the next backup continues it");
-        try (ArchiveWriter writer = new ArchiveWriter(directory)) {
-            String holds = extend(node, writer, directory, acceptsGaps);
-            List<String> lines = keep.isEmpty()
-                    ? List.of(holds)
-                    : List.of(holds, changeAge(writer, directory, keep.get()).describe(directory));
-            Optional<Archive> archive = Archive.find(directory);
-            if (archive.isPresent()) {
-                new Rewrite(directory, writer, archive.get(), reports).run(eraseAfter, node::earlierClockMs);
-            }
-            return lines;
-        } catch (DamagedBackupException e) {
-            throw new IOException("What " + node.url() + " sends is " + e.getMessage(), e);
-        }
-    }
-
-    private String extend(BackupSource node, ArchiveWriter writer, Path directory, boolean acceptsGaps)
-            throws IOException {
-        long logStart = writer.found().isPresent() ? node.start() : 0;
-        Content content = new Save(node, reports.progress("Saving")).to(writer, directory, logStart, acceptsGaps);
-        Optional<Archive> archive = Archive.find(directory);
-        if (archive.isEmpty()) {
-            return directory + " has no part yet, because log " + content.log() + " has no entries";
-        }
-        // Older parts may have moved to a bucket.
-        archive.get().requireParts(archive.get().start(), acceptsGaps ? reports.notes() : note -> {});
-        if (content.end() > archive.get().end()) {
-            reports.notes().accept("The log has no entry after the gap yet; the next backup needs --accept-gap too");
-        }
-        writer.found().ifPresent(found -> warnOfGaps(found, logStart));
-        return archive.get().holds();
-    }
-
-    /** An archive grows only at its end, so no backup closes such a gap. */
-    private void warnOfGaps(Archive archive, long logStart) {
-        for (Gap gap : archive.gaps(logStart, archive.end())) {
-            reports.notes()
-                    .accept(archive + " lacks "
-                            + new Gap(gap.log(), Math.max(gap.from(), logStart), gap.end()).entries()
-                            + ", which the log still has. A restore would lack them too;"
-                            + " if you need them, back up into a new archive");
-        }
-    }
-
-    private AgeFile changeAge(ArchiveWriter writer, Path directory, Age age) throws IOException {
-        Optional<AgeFile> present = AgeFile.of(directory);
-        if (present.isPresent() && present.get().age().ms() == age.ms()) {
-            return present.get();
-        }
-        AgeFile changed = AgeFile.after(present, age, System.currentTimeMillis());
-        writer.keep(changed);
-        present.ifPresent(earlier ->
-                reports.notes().accept("Until now, " + directory + " kept its entries " + earlier.duration()));
-        return changed;
+        new ArchiveBackup(node, options, reports).run();
     }
 
     /** Checks every byte, and names each fault. */
@@ -94,7 +34,9 @@ public record Archives(Backups reports) {
 
     private void describe(Archive archive, Path directory) throws IOException {
         reports.results().accept(archive.holds());
-        AgeFile.of(directory).map(age -> age.describe(directory)).ifPresent(reports.results());
+        for (AgeFile.Kind kind : AgeFile.Kind.values()) {
+            AgeFile.of(directory, kind).map(age -> age.describe(directory)).ifPresent(reports.results());
+        }
     }
 
     /**
@@ -113,14 +55,20 @@ public record Archives(Backups reports) {
                     + lastGap.get().end());
         }
         section.reportLaterErasures();
+        // An earlier state is often restored to be examined, and retention must not trim it at once.
+        Ages ages = range.until().isPresent() || range.untilMs().isPresent()
+                ? Ages.NONE
+                : ArchiveAges.of(archive).entries();
         Content restored = Restore.run(
                 archive,
                 section.from,
                 section.end,
+                ages,
                 directory,
                 reports.restoring(directory).andThen(section::countBlank));
         section.reportBlank();
-        RetentionWarning.of(restored, retention, System.currentTimeMillis()).ifPresent(reports.notes());
+        RetentionWarning.of(restored, ages, retention, System.currentTimeMillis())
+                .ifPresent(reports.notes());
         reports.restored(directory, restored);
     }
 
@@ -143,7 +91,7 @@ public record Archives(Backups reports) {
      * @param keptMs entries of this time and later ones stay
      * @return the offset before which the archive has every entry from the start on, intact and older than that time
      */
-    public long archivedBefore(Path directory, String log, long start, long keptMs) throws IOException {
+    long archivedBefore(Path directory, String log, long start, long keptMs) throws IOException {
         Archive archive = Archive.open(directory);
         if (!archive.log().toString().equals(log)) {
             throw new ArchiveException(
@@ -166,5 +114,22 @@ public record Archives(Backups reports) {
             }
         });
         return before[0];
+    }
+
+    /** As {@link #archivedBefore}, for the entries that a cutoff lets go. */
+    public long trimmableBefore(Path directory, String log, long start, Cutoff cutoff, BackupSource node)
+            throws IOException {
+        long dated = archivedBefore(directory, log, start, cutoff.keptMs());
+        Archive archive = Archive.open(directory);
+        ArchiveAges stored = ArchiveAges.of(archive);
+        ArchiveAges now = node.ages()
+                .filter(reading -> reading.logId().equals(archive.log()))
+                .map(reading -> stored.after(reading, archive.end(), 0))
+                .orElse(stored);
+        long before = cutoff.before(start, dated, now.entries(), reports.notes());
+        if (before > dated) { // their timestamps are ahead
+            archive.read(Archive.Selection.between(dated, before), (previousEpoch, records) -> {});
+        }
+        return before;
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.age.AgeReading;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.calls.NodeCall;
@@ -21,6 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -41,8 +44,8 @@ public record BackupSource(
     private static final int TOO_MANY_REQUESTS = 429;
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    /** The date of a response has whole seconds, and a server may cache it for another one. */
-    private static final long DATE_LAG_MS = 2_000;
+    /** A backup that has the entries of a log below an end. */
+    record Stored(UUID log, long end) {}
 
     /**
      * The id of the node's present log; empty if the node does not report one.
@@ -58,12 +61,35 @@ public record BackupSource(
         return state().get("start") instanceof JsonNumber start ? start.longValue() : 0;
     }
 
-    /** The time by this machine's clock or by the node's, whichever is earlier. So one clock that is ahead deletes nothing early. */
-    long earlierClockMs() throws IOException {
-        try (NodeCall call = call("/api/v1/cluster")) {
-            status(call);
-            long ownMs = System.currentTimeMillis();
-            return Math.min(ownMs, call.dateMs().orElse(ownMs) + DATE_LAG_MS);
+    /** Empty for a node of 0.11.0, or one without a log. */
+    Optional<AgeReading> ages() throws IOException {
+        try (NodeCall call = call(AgeReading.PATH)) {
+            int status = status(call);
+            if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                return Optional.empty();
+            }
+            if (status != HttpURLConnection.HTTP_OK) {
+                throw new IOException(
+                        "Cannot read the measured ages: " + refusal(status, call.text(), Optional.empty()));
+            }
+            return Optional.of(AgeReading.parse(call.text()));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("What " + url + " sends is not the measured ages of a node", e);
+        }
+    }
+
+    /** Tells the node what became of a backup. A node of 0.11.0 lacks the endpoint, and has counted what it sent. */
+    void report(Optional<Stored> stored, boolean hasFailed) throws IOException {
+        String query = Stream.concat(
+                        stored.stream().map(backup -> "before=" + backup.end + "&logId=" + backup.log),
+                        hasFailed ? Stream.of("failed=true") : Stream.empty())
+                .collect(Collectors.joining("&"));
+        try (NodeCall call = call("/api/v1/backup/result?" + query)) {
+            NodeCall.Response response = call.send("POST", "");
+            if (response.status() >= HttpURLConnection.HTTP_MULT_CHOICE
+                    && response.status() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw new IOException(refusal(response.status(), response.body(), Optional.empty()));
+            }
         }
     }
 

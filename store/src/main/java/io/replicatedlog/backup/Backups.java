@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.RetentionAge;
@@ -49,21 +50,55 @@ public record Backups(
         Consumer<Records> saving = progress("Saving")
                 .andThen(records -> reached.accept("the backup is interrupted at offset " + records.first() + advice));
         reached.accept("no entry was saved");
+        if (target == Target.FILE) {
+            BackupSource source = node.get();
+            BackupRun run = new BackupRun(source, notes);
+            Save save = new Save(source, saving);
+            run.attempt(() -> extend(save, file, run));
+            run.finish(save.hasBegun());
+            return;
+        }
+        BackupRun run;
+        try (Outlet outlet = outlet(target, file)) {
+            BackupSource source = node.get();
+            run = new BackupRun(source, target.receivesErrors() ? note -> {} : notes);
+            run.attempt(() -> send(new Save(source, saving), file, outlet, run));
+        }
+        run.finish(true);
+    }
+
+    private void extend(Save save, String file, BackupRun run) throws IOException {
+        Path path = Path.of(file);
+        boolean isExtended = Files.exists(path) && Files.size(path) > 0;
+        Content content;
         try {
-            if (target == Target.FILE) {
-                Content content = new Save(node.get(), saving).to(Path.of(file));
-                reached.accept("the backup is complete");
-                results.accept(holds(file, content));
-            } else {
-                try (Outlet outlet = outlet(target, file)) {
-                    Content content = new Save(node.get(), saving).to(outlet);
-                    if (!target.receivesErrors()) {
-                        notes.accept(holds(STANDARD, content));
-                    }
-                }
-            }
+            content = save.to(path);
         } catch (DamagedBackupException e) {
             throw named(file, e);
+        }
+        run.stored(content.log(), content.end());
+        reached.accept("the backup is complete");
+        results.accept(holds(file, content));
+        if (isExtended && Archive.open(path).hasErasedMessages(progress("Finding erased messages"))) {
+            throw new IOException("The new entries are saved, but " + file
+                    + " keeps messages that were erased since, because a file only grows. Once you are sure of those"
+                    + " erasures, run copy " + file
+                    + " archive/, delete the file, and back up to archive/ from then on");
+        }
+    }
+
+    private void send(Save save, String file, Outlet outlet, BackupRun run) throws IOException {
+        Content content;
+        try {
+            content = save.to(outlet);
+        } catch (DamagedBackupException e) {
+            throw named(file, e);
+        }
+        if (!Target.isDiscarded(file)) {
+            run.stored(content.log(), content.end());
+        }
+        if (!Target.of(file).receivesErrors()) {
+            notes.accept(holds(STANDARD, content));
         }
     }
 
@@ -96,8 +131,9 @@ public record Backups(
 
     /** @param retention the setting of the node; {@code null} for none */
     public void restore(String file, Path directory, RetentionAge retention) throws IOException {
-        Consumer<Content> warning = content -> RetentionWarning.of(content, retention, System.currentTimeMillis())
-                .ifPresent(notes);
+        Consumer<Content> warning =
+                content -> RetentionWarning.of(content, Ages.NONE, retention, System.currentTimeMillis())
+                        .ifPresent(notes);
         reached.accept("no entry was restored");
         Consumer<Records> restoring = restoring(directory);
         Content restored;

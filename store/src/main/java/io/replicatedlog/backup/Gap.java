@@ -12,6 +12,11 @@ import java.util.regex.Pattern;
  */
 public record Gap(UUID log, long from, long end) {
 
+    /** What a gap behind other parts means for them. */
+    static final String ERASURES =
+            "Erasures among those entries are missing, so earlier parts may show erased messages: repeat every erasure of that"
+                    + " time with erase --trimmed, and back up again";
+
     private static final Pattern NAME = Pattern.compile(PartFile.OFFSETS + "-" + PartFile.LOG + "\\.gap");
 
     /** Empty for a file with another name. */

@@ -68,6 +68,15 @@ record PartFile(Path file, UUID log, long from, long end, long earliestMs, long 
         }
     }
 
+    String name() {
+        return file.getFileName().toString();
+    }
+
+    /** Returns whether this part has all offsets of the other. */
+    boolean contains(PartFile other) {
+        return from <= other.from && other.end <= end;
+    }
+
     static long ms(String time) {
         return TIMES.parse(time, Instant::from).toEpochMilli();
     }

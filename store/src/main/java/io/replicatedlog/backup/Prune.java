@@ -1,6 +1,5 @@
 package io.replicatedlog.backup;
 
-import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,11 +9,8 @@ import java.util.Optional;
 
 /**
  * Deletes the oldest parts of an archive, but never the newest one. The archive is valid after each step.
- *
- * @param keep parts with a younger entry stay; not {@code forever}
- * @param nowMs in milliseconds since 1970
  */
-public record Prune(Path directory, Age keep, long nowMs, boolean isDryRun) {
+public record Prune(Path directory, Cutoff cutoff, boolean isDryRun) {
 
     /** Decides about a deletion. */
     @FunctionalInterface
@@ -29,9 +25,16 @@ public record Prune(Path directory, Age keep, long nowMs, boolean isDryRun) {
         Archive archive = Archive.open(directory);
         requireAge();
         archive.requireParts(0, note -> {}); // the new beginning would hide that parts are missing
-        long keptMs = nowMs - keep.ms();
+        long keptMs = cutoff.keptMs();
+        long dated = archive.parts().stream()
+                .filter(part -> part.latestMs() >= keptMs || part.equals(archive.last()))
+                .findFirst()
+                .orElseThrow()
+                .from();
+        long before =
+                cutoff.before(archive.start(), dated, ArchiveAges.of(archive).entries(), reports.notes());
         List<PartFile> kept = archive.parts().stream()
-                .dropWhile(part -> part.latestMs() < keptMs && !part.equals(archive.last()))
+                .dropWhile(part -> part.end() <= before && !part.equals(archive.last()))
                 .toList();
         int count = archive.parts().size() - kept.size();
         String what = count + (count == 1 ? " part" : " parts") + " of " + directory + ", with "
@@ -45,6 +48,10 @@ public record Prune(Path directory, Age keep, long nowMs, boolean isDryRun) {
         } else if (consent.isGiven(rest + ". Delete " + what + "? This cannot be undone.")) {
             try (ArchiveWriter writer = new ArchiveWriter(directory)) {
                 requireAge(); // a backup may have changed the age during the question
+                if (archive.parts().stream().limit(count).anyMatch(part -> Files.notExists(part.file()))) {
+                    throw new ArchiveException(
+                            "A backup has merged these parts meanwhile; nothing was deleted. Prune again");
+                }
                 writer.deleteFirst(archive, count);
             }
             reports.results().accept("Deleted " + what);
@@ -55,8 +62,8 @@ public record Prune(Path directory, Age keep, long nowMs, boolean isDryRun) {
     }
 
     private void requireAge() throws IOException {
-        Optional<AgeFile> longer =
-                AgeFile.of(directory).filter(file -> file.age().ms() > keep.ms());
+        Optional<AgeFile> longer = AgeFile.of(directory, AgeFile.Kind.KEEP)
+                .filter(file -> file.age().ms() > cutoff.keep().ms());
         if (longer.isPresent()) {
             throw new ArchiveException(longer.get().describe(directory) + ", and " + meaning()
                     + "; nothing was deleted. Only backup --keep changes the age of an archive");
@@ -64,7 +71,7 @@ public record Prune(Path directory, Age keep, long nowMs, boolean isDryRun) {
     }
 
     private String meaning() {
-        return "--keep " + keep.text() + " means " + keep.inWords();
+        return "--keep " + cutoff.keep().text() + " means " + cutoff.keep().inWords();
     }
 
     private static String oldest(List<PartFile> kept) {

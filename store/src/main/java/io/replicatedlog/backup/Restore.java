@@ -1,6 +1,9 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.age.Ages;
+import io.replicatedlog.age.AgesFile;
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.identity.CheckedText;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.log.ErasePlan;
@@ -93,7 +96,7 @@ public final class Restore {
     }
 
     /** Restores the entries of an archive in {@code [from, end)}, which must have no gap. Fails as for a file. */
-    static Content run(Archive archive, long from, long end, Path directory, Consumer<Records> progress)
+    static Content run(Archive archive, long from, long end, Ages ages, Path directory, Consumer<Records> progress)
             throws IOException {
         return run(directory, progress, filling -> {
             Content[] content = new Content[1];
@@ -104,6 +107,7 @@ public final class Restore {
                 filling.append(content[0], records);
                 content[0] = content[0].with(records);
             });
+            filling.ages = ages;
             return content[0];
         });
     }
@@ -157,6 +161,12 @@ public final class Restore {
             content = source.readInto(filling);
             filling.begin(content);
             log.force();
+            Ages ages = filling.ages.below(content.end());
+            if (ages.end() > content.start()) {
+                disk.replace(
+                        AgesFile.NAME,
+                        CheckedText.encode(new AgesFile(content.log(), log.epochBefore(ages.end()), ages).text()));
+            }
             if (!log.erase(ErasePlan.ofAll(log)).isComplete()) {
                 throw new IOException(
                         "Cannot apply the erasures of the backup: the disk needs room for one more file of the log");
@@ -174,6 +184,10 @@ public final class Restore {
 
         private final SegmentedLog log;
         private final Consumer<Records> progress;
+
+        /** What the backup knows of the records' ages. */
+        private Ages ages = Ages.NONE;
+
         private boolean hasBegun;
         private int recordVersion = 1;
         private long unforcedBytes;

@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.RetentionAge;
 import java.time.Duration;
@@ -11,21 +12,27 @@ final class RetentionWarning {
     private RetentionWarning() {}
 
     /**
+     * @param measured the ages that the restored log inherits
      * @param retention the setting; {@code null} for none
      * @param nowMs in milliseconds since 1970
      * @return empty if retention keeps every entry
      */
-    static Optional<String> of(Content content, RetentionAge retention, long nowMs) {
+    static Optional<String> of(Content content, Ages measured, RetentionAge retention, long nowMs) {
         if (content.isEmpty() || retention == null) {
             return Optional.empty();
         }
         long keptMs = retention.ms();
         long oldestMs = nowMs - content.firstMs();
-        if (oldestMs <= keptMs) {
+        boolean isAtOnce = measured.olderThan(keptMs) > content.start();
+        if (oldestMs <= keptMs && !isAtOnce) {
             return Optional.empty();
         }
         return Optional.of("Retention trims entries that are older than " + age(keptMs)
-                + " (" + retention.asVariable() + "). The oldest entry of this backup is " + age(oldestMs)
+                + " (" + retention.asVariable() + "), "
+                + (isAtOnce
+                        ? "and some of these have reached that age"
+                        : "by the time that nodes have measured, and none of these has reached it yet")
+                + ". By its timestamp, the oldest entry of this backup is " + age(oldestMs)
                 + " old, the newest " + age(nowMs - content.lastMs())
                 + ". To keep them, start the nodes with a larger value, or without it");
     }

@@ -1,9 +1,7 @@
 package io.replicatedlog.backup;
 
-import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.syntax.Age;
 import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,12 +27,6 @@ final class Rewrite {
     /** Why parts could not be read. One such part must not keep erased messages in the others. */
     private final Map<PartFile, ArchiveException> damaged = new LinkedHashMap<>();
 
-    /** The present time, in milliseconds since 1970. */
-    @FunctionalInterface
-    interface Now {
-        long ms() throws IOException;
-    }
-
     Rewrite(Path directory, ArchiveWriter writer, Archive archive, Backups reports) {
         this.directory = directory;
         this.writer = writer;
@@ -43,59 +35,37 @@ final class Rewrite {
     }
 
     /**
-     * @param age from which an erasure is due
+     * @param dueEnd the erasures below this offset are due
      * @throws IOException never an {@link ArchiveException}, because a fault in an old part is no reason to stop following the log
      */
-    void run(Age age, Now now) throws IOException {
-        if (age.isForever() || archive.parts().stream().allMatch(part -> part.erasures() == 0)) {
-            return;
-        }
+    void run(long dueEnd) throws IOException {
+        AppliedErasures applied = AppliedErasures.of(directory);
         try {
-            CleanParts clean = CleanParts.of(directory, archive);
-            long dueEnd = age.ms() == 0 ? archive.end() : dueEnd(clean.erasedBefore(), age, now.ms());
-            if (dueEnd > clean.erasedBefore() || !archive.parts().stream().allMatch(clean::contains)) {
-                apply(clean, dueEnd);
+            Erasures due = archive.erasures(0, dueEnd);
+            boolean reachesAbsentParts = applied.waitsOutside(archive) && dueEnd > applied.waitingFrom()
+                    || archive.lacksFirstParts()
+                            && firstNewlySelected(archive.erasures(0, applied.before()), due) < archive.start();
+            if (!due.isEmpty()) {
+                apply(due, dueEnd);
+            }
+            AppliedErasures now = applied.until(reachesAbsentParts || !damaged.isEmpty() ? 0 : dueEnd, archive);
+            if (!now.equals(applied)) {
+                now.store(writer);
+            }
+            if (!damaged.isEmpty()) {
+                throw damaged.values().iterator().next();
+            }
+            if (reachesAbsentParts) {
+                archive.requireParts(0, note -> {});
             }
         } catch (ArchiveException e) {
             throw new IOException("The new entries are saved, but erased messages may remain: " + e.getMessage(), e);
         }
     }
 
-    /**
-     * The offset below which all erasures are due. An erasure that is dated in the future has the time of a wrong clock, so it
-     * becomes due with a later entry, and holds up no other erasure.
-     */
-    private long dueEnd(long from, Age age, long nowMs) throws IOException {
-        long dueMs = nowMs - age.ms();
-        long end = from;
-        for (PartFile part : archive.parts()) {
-            if (part.latestMs() <= dueMs) {
-                end = Math.max(end, part.end());
-            } else if (part.erasures() > 0 && part.end() > end && part.earliestMs() <= nowMs) {
-                if (part.earliestMs() > dueMs) {
-                    return end;
-                }
-                for (Entry erasure : erasuresIn(part, end)) {
-                    if (erasure.timestamp() <= dueMs) {
-                        end = erasure.offset() + 1;
-                    } else if (erasure.timestamp() <= nowMs) {
-                        return end;
-                    }
-                }
-            }
-        }
-        return end;
-    }
-
-    private List<Entry> erasuresIn(PartFile part, long from) throws IOException {
-        List<Entry> found = new ArrayList<>();
-        archive.readErasures(part, from, part.end(), found::add);
-        return found;
-    }
-
-    private void apply(CleanParts clean, long dueEnd) throws IOException {
-        Erasures due = archive.erasures(0, dueEnd);
-        if (due.isEmpty()) {
+    private void apply(Erasures due, long dueEnd) throws IOException {
+        CleanParts clean = CleanParts.of(directory, archive);
+        if (dueEnd <= clean.erasedBefore() && archive.parts().stream().allMatch(clean::contains)) {
             return;
         }
         long from = firstNewlySelected(archive.erasures(0, clean.erasedBefore()), due);
@@ -112,14 +82,6 @@ final class Rewrite {
                 archive.parts().stream()
                         .filter(part -> !damaged.containsKey(part))
                         .toList());
-        if (from < archive.start() && archive.lacksFirstParts()) {
-            reports.notes()
-                    .accept("Erased messages may remain in the parts before offset " + archive.start() + ", which "
-                            + directory + " lacks. Copy those parts back, and the next backup rewrites them");
-        }
-        if (!damaged.isEmpty()) {
-            throw damaged.values().iterator().next();
-        }
     }
 
     /** Expiry repeats its selections, each time a little further. {@code Long.MAX_VALUE} if no erasure is new. */
@@ -167,7 +129,7 @@ final class Rewrite {
         if (affected.isEmpty()) {
             return;
         }
-        writer.announceReplacing(affected);
+        PartList.REWRITTEN.add(writer, directory, affected);
         Consumer<Records> progress = reports.progress("Rewriting");
         for (int i = affected.size() - 1; i >= 0; i--) {
             writer.replace(archive, affected.get(i), records -> {

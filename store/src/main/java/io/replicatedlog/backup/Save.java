@@ -13,11 +13,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Fetches a backup from a node, or the part that a file or an archive lacks. Resumes an interrupted transfer. */
+/** Fetches a backup from a node, or the part that a file or an archive lacks. Resumes an interrupted transfer. Not thread-safe. */
 final class Save {
 
     private final BackupSource node;
     private final Consumer<Records> progress;
+    private boolean hasBegun;
 
     @FunctionalInterface
     private interface Receiver {
@@ -87,7 +88,8 @@ final class Save {
             }
             if (start > found.end() && !acceptsGaps) {
                 throw new ArchiveException("The log has trimmed " + new Gap(found.log(), found.end(), start).entries()
-                        + ", which " + directory + " lacks; to continue with that gap, use --accept-gap");
+                        + ", which " + directory
+                        + " lacks, with any erasures among them; to continue with that gap, use --accept-gap");
             }
             before = start > found.end() ? Optional.empty() : Optional.of(found.tail());
         }
@@ -106,6 +108,11 @@ final class Save {
         return content;
     }
 
+    /** Returns whether the target was accepted, and the node was asked for entries. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
     private void requireSameLog(Path file, UUID log) throws IOException {
         Optional<UUID> present = node.log();
         if (present.filter(id -> !id.equals(log)).isPresent()) {
@@ -116,6 +123,7 @@ final class Save {
 
     /** Resumes the transfer as long as each attempt brings more entries. */
     private Content fetch(Optional<Content> before, OutputStream out, Receiver receiver) throws IOException {
+        hasBegun = true;
         Optional<Content> held = before;
         while (true) {
             BackupReader[] reader = new BackupReader[1];

@@ -48,6 +48,11 @@ public enum Target {
         return this == STANDARD_OUTPUT && isSame(errors, "/dev/stdout") && !isSame(errors, "/dev/null");
     }
 
+    /** Returns whether what is written to this name goes nowhere. */
+    static boolean isDiscarded(String file) {
+        return isSame(Path.of(file.equals(Backups.STANDARD) ? "/dev/stdout" : file), "/dev/null");
+    }
+
     private static boolean isSame(Path path, String other) {
         try {
             return Files.isSameFile(path, Path.of(other));

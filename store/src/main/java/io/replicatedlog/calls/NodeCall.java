@@ -114,11 +114,6 @@ public final class NodeCall implements AutoCloseable {
         }
     }
 
-    /** The server's time in the response's {@code Date} header, in milliseconds since 1970. */
-    public Optional<Long> dateMs() {
-        return Optional.of(connection.getHeaderFieldDate("Date", -1)).filter(ms -> ms >= 0);
-    }
-
     @Override
     public void close() {
         connection.disconnect();

@@ -56,7 +56,7 @@ class ArchiveLimitsTest {
     @ParameterizedTest
     @CsvSource({"3999, 0", "4000, 3", "6999, 3", "7000, 6", "99000, 9"})
     void shouldPruneOnlyPartsThatAreOlderThanTheAge(long nowMs, long start) throws IOException {
-        tasks.prune(new Prune(archive, Age.of("1s"), nowMs, false), question -> true);
+        tasks.prune(new Prune(archive, new Cutoff(Age.of("1s"), nowMs, true), false), question -> true);
 
         assertThat(read(archive)).isEqualTo(entries(start, 12, 1));
         tasks.check(archive);
@@ -68,7 +68,8 @@ class ArchiveLimitsTest {
         Files.createFile(archive.resolve("20260301T020000Z-" + age + ".keep"));
         Files.createFile(archive.resolve("20260301T020000Z-" + other + ".keep"));
 
-        catchThrowable(() -> tasks.prune(new Prune(archive, Age.of("1s"), 99_000, false), question -> true));
+        catchThrowable(() ->
+                tasks.prune(new Prune(archive, new Cutoff(Age.of("1s"), 99_000, true), false), question -> true));
 
         assertThat(Archive.open(archive).start()).isEqualTo(isRefused ? 0 : 9);
     }
@@ -76,7 +77,8 @@ class ArchiveLimitsTest {
     @Test
     void shouldNotPruneBesideABackup() throws IOException {
         try (ArchiveWriter backup = new ArchiveWriter(archive)) {
-            assertThatThrownBy(() -> tasks.prune(new Prune(archive, Age.of("0s"), 99_000, false), question -> true))
+            assertThatThrownBy(() -> tasks.prune(
+                            new Prune(archive, new Cutoff(Age.of("0s"), 99_000, true), false), question -> true))
                     .hasMessageContaining("Another backup");
             assertThat(read(archive)).hasSize((int) backup.end());
         }
@@ -88,7 +90,7 @@ class ArchiveLimitsTest {
         write("archive", LOG, entries(13, 16, 1));
         write("archive", LOG, entries(18, 21, 1));
 
-        tasks.prune(new Prune(archive, Age.of("0s"), 13_000, false), question -> true);
+        tasks.prune(new Prune(archive, new Cutoff(Age.of("0s"), 13_000, true), false), question -> true);
 
         tasks.check(archive);
         assertThat(Archive.open(archive).accepted()).containsExactly(new Gap(LOG, 0, 13), new Gap(LOG, 16, 18));
@@ -205,7 +207,7 @@ class ArchiveLimitsTest {
             tasks.copy(copy);
             assertThat(read(target)).isEqualTo(entries(3, 12, 1));
             assertThat(Archive.open(target).accepted()).containsExactly(new Gap(LOG, 0, 3));
-            assertThat(AgeFile.of(target)).isEqualTo(AgeFile.of(source));
+            assertThat(AgeFile.of(target, AgeFile.Kind.KEEP)).isEqualTo(AgeFile.of(source, AgeFile.Kind.KEEP));
         } else {
             assertThatThrownBy(() -> tasks.copy(copy)).hasMessageContaining(cause);
             assertThat(files(target)).isEqualTo(before);
@@ -337,7 +339,7 @@ class ArchiveLimitsTest {
         write("archive", LOG, later.subList(inItsPart, later.size()));
 
         assertThat(tasks.archivedBefore(archive, LOG.toString(), 0, 99_000)).isEqualTo(12);
-        tasks.prune(new Prune(archive, Age.of("0s"), 99_000, false), question -> true);
+        tasks.prune(new Prune(archive, new Cutoff(Age.of("0s"), 99_000, true), false), question -> true);
         assertThat(read(archive)).isEqualTo(later);
     }
 
@@ -367,7 +369,7 @@ class ArchiveLimitsTest {
     void shouldContinueAPruneThatHasOnlyWrittenItsMarker() throws IOException {
         Files.createFile(archive.resolve(new Gap(LOG, 0, 3).fileName()));
 
-        tasks.prune(new Prune(archive, Age.of("0s"), 3_000, false), question -> true);
+        tasks.prune(new Prune(archive, new Cutoff(Age.of("0s"), 3_000, true), false), question -> true);
 
         assertThat(read(archive)).isEqualTo(entries(3, 12, 1));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.syntax.Age;
@@ -221,7 +222,7 @@ class ArchiveTest {
 
         assertThat(lines)
                 .anyMatch(
-                        line -> line.endsWith("has an accepted gap: it lacks the entries from offset 30 to before 36"));
+                        line -> line.contains("has an accepted gap: it lacks the entries from offset 30 to before 36"));
         assertThatThrownBy(() -> tasks.restore(archive, ALL, folder.resolve("data"), null))
                 .hasMessageContaining("--from 36");
         assertThatThrownBy(() -> tasks.archivedBefore(archive, LOG.toString(), 0, Long.MAX_VALUE))
@@ -311,7 +312,7 @@ class ArchiveTest {
         Path data = Files.createDirectory(folder.resolve("data"));
         List<String> seen = new ArrayList<>();
 
-        Restore.run(Archive.open(archive), 0, 30, data, records -> {
+        Restore.run(Archive.open(archive), 0, 30, Ages.NONE, data, records -> {
             for (File file : data.toFile().listFiles()) {
                 try {
                     seen.add(PosixFilePermissions.toString(Files.getPosixFilePermissions(file.toPath())));
@@ -393,9 +394,9 @@ class ArchiveTest {
         Age age = Age.of("7m");
         long nowMs = (start + 1) * DAY_MS;
 
-        tasks.prune(new Prune(archive, age, nowMs, true), question -> false);
-        tasks.prune(new Prune(archive, age, nowMs, false), lines::add);
-        tasks.prune(new Prune(archive, age, nowMs, false), question -> false);
+        tasks.prune(new Prune(archive, new Cutoff(age, nowMs, true), true), question -> false);
+        tasks.prune(new Prune(archive, new Cutoff(age, nowMs, true), false), lines::add);
+        tasks.prune(new Prune(archive, new Cutoff(age, nowMs, true), false), question -> false);
 
         assertThat(lines)
                 .satisfiesExactly(
@@ -426,7 +427,7 @@ class ArchiveTest {
         assertThat(Archive.open(whole).parts()).hasSize(1);
 
         tasks.copy(new ArchiveCopy(whole, ALL, copy));
-        tasks.prune(new Prune(copy, Age.of("14d"), 27 * DAY_MS, false), question -> true);
+        tasks.prune(new Prune(copy, new Cutoff(Age.of("14d"), 27 * DAY_MS, true), false), question -> true);
 
         tasks.check(copy);
         assertThat(Archive.open(copy).parts()).hasSize(5).allMatch(part -> part.end() == part.from() + 3);
@@ -484,7 +485,7 @@ class ArchiveTest {
     }
 
     private Prune before(long keptMs, boolean isDryRun) {
-        return new Prune(archive, Age.of("0s"), keptMs, isDryRun);
+        return new Prune(archive, new Cutoff(Age.of("0s"), keptMs, true), isDryRun);
     }
 
     private static Entry erasure(long offset, long epoch, Erasure erasure) {
@@ -553,7 +554,7 @@ class ArchiveTest {
     @ParameterizedTest
     @CsvSource({"6mo", "2w", "7y", "forever"})
     void shouldStoreAnAgeAsItWasGiven(String given) {
-        AgeFile stored = AgeFile.after(Optional.empty(), Age.ofOrForever(given), 0);
+        AgeFile stored = new AgeFile(AgeFile.Kind.KEEP, 0, Age.ofOrForever(given));
 
         assertThat(stored.fileName()).endsWith("-" + given + ".keep");
         assertThat(AgeFile.parse(Path.of(stored.fileName()))).contains(stored);

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -38,18 +37,21 @@ class DurableBackupTest {
         Path data = folder.resolve("data");
         try (SampleSource node = new SampleSource()) {
             Task toFile = () -> backups.save(() -> node.source(true), file);
-            Task toArchive = () -> archives.save(node.source(true), archive, false, Optional.empty(), Age.FOREVER);
+            Task toArchive = () -> archives.save(node.source(true), new ArchiveBackup.Options(archive));
             node.entries = entries(0, 3, 1);
             assertThat(forced(toFile)).containsExactly("file", "", "file");
-            assertThat(forced(toArchive)).containsExactly("archive/.incomplete", "archive");
+            assertThat(forced(toArchive))
+                    .as("the part and the ages")
+                    .containsExactly("archive/.incomplete", "archive", "archive/.incomplete", "archive");
 
             node.entries = entries(0, 6, 1);
             assertThat(forced(toFile)).containsExactly("file", "file");
             toArchive.run();
         }
         assertThat(forced(() -> archives.copy(new ArchiveCopy(archive, Range.ALL, folder.resolve("copy")))))
-                .containsExactly("copy/.incomplete", "copy");
-        assertThat(forced(() -> archives.prune(new Prune(archive, Age.of("0s"), 99_000, false), question -> true)))
+                .containsExactly("copy/.incomplete", "copy", "copy/.incomplete", "copy");
+        assertThat(forced(() -> archives.prune(
+                        new Prune(archive, new Cutoff(Age.of("0s"), 99_000, true), false), question -> true)))
                 .containsExactly("archive/.incomplete", "archive");
         assertThat(forced(() -> backups.restore(file, data, null)))
                 .anyMatch(name -> name.endsWith(".log"))

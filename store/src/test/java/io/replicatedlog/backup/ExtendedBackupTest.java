@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -227,7 +226,10 @@ class ExtendedBackupTest {
         assertRefused(Kind.ARCHIVE, true, "lacks a part");
 
         Files.delete(parts.get(0).file());
-        assertThat(save(Kind.ARCHIVE, true, false)).singleElement().asString().contains("from offset 2 to before 3");
+        assertThat(save(Kind.ARCHIVE, true, false))
+                .last()
+                .asString()
+                .contains("holds the entries from offset 2 to before 3");
     }
 
     @ParameterizedTest
@@ -259,10 +261,14 @@ class ExtendedBackupTest {
 
     private List<String> save(Kind kind, boolean isConfirmed, boolean acceptsGaps) throws IOException {
         if (kind == Kind.ARCHIVE) {
-            return new Archives(backups)
-                    .save(node.source(isConfirmed), backup, acceptsGaps, Optional.empty(), Age.FOREVER);
+            new Archives(backups)
+                    .save(
+                            node.source(isConfirmed),
+                            new ArchiveBackup.Options(
+                                    backup, acceptsGaps, Optional.empty(), Optional.empty(), Optional.empty()));
+        } else {
+            backups.save(() -> node.source(isConfirmed), backup.toString());
         }
-        backups.save(() -> node.source(isConfirmed), backup.toString());
         return lines;
     }
 }

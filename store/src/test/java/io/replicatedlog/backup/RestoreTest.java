@@ -8,6 +8,7 @@ import static io.replicatedlog.backup.SampleArchive.part;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.log.Entry;
@@ -180,7 +181,7 @@ class RestoreTest {
     @Test
     void shouldPruneNoBackupFile() throws IOException {
         Path file = write(Way.FILE);
-        Prune prune = new Prune(file, Age.parse("1d").orElseThrow(), Long.MAX_VALUE, false);
+        Prune prune = new Prune(file, new Cutoff(Age.parse("1d").orElseThrow(), Long.MAX_VALUE, true), false);
 
         assertThatThrownBy(() -> prune.run(backups(), question -> true))
                 .hasMessageContaining("not the directory of an archive");
@@ -292,12 +293,13 @@ class RestoreTest {
 
         assertThatThrownBy(() -> Restore.run(file, data, content -> Files.write(file, first), records -> {}))
                 .hasMessageContaining("changed while it was read");
-        assertThatThrownBy(() -> Restore.run(archive, 2, 9, data, records -> {}))
+        assertThatThrownBy(() -> Restore.run(archive, 2, 9, Ages.NONE, data, records -> {}))
                 .hasMessageContaining("changed while it was read");
         assertThat(files(data)).isEmpty();
 
         Files.write(file, whole);
-        assertThat(Restore.run(archive, 2, 9, data, records -> {}).end()).isEqualTo(9);
+        assertThat(Restore.run(archive, 2, 9, Ages.NONE, data, records -> {}).end())
+                .isEqualTo(9);
     }
 
     @ParameterizedTest

@@ -3,33 +3,23 @@ package io.replicatedlog.backup;
 import static io.replicatedlog.backup.SampleArchive.entries;
 import static io.replicatedlog.backup.SampleArchive.erasure;
 import static io.replicatedlog.backup.SampleArchive.message;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
-import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.released.Release;
-import io.replicatedlog.syntax.Age;
 import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.FutureTask;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -40,12 +30,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each part has four entries, and an entry's time in seconds is its offset. An erasure is due after 100 seconds. */
+/** Each part has four entries. */
 class RewriteTest {
 
     private static final UUID LOG = new UUID(1, 2);
-    private static final Age AGE = Age.of("100s");
-    private static final long LATE_S = 1_000;
+    private static final long ALL = Long.MAX_VALUE;
 
     private final List<String> notes = new ArrayList<>();
     private final Backups reports = new Backups(null, null, notes::add, notes::add, line -> {}, state -> {});
@@ -74,13 +63,13 @@ class RewriteTest {
 
     @ParameterizedTest
     @CsvSource({
-        "115, name prefix offset copy chain young later",
-        "116, prefix offset young later",
-        "118, offset young later",
-        "120, young later"
+        "16, name prefix offset copy chain young later",
+        "17, prefix offset young later",
+        "19, offset young later",
+        "21, young later"
     })
-    void shouldRemoveOnlyTheMessagesOfDueErasures(long nowS, String left) throws IOException {
-        rewrite(archive, nowS);
+    void shouldRemoveOnlyTheMessagesOfDueErasures(long dueEnd, String left) throws IOException {
+        rewrite(archive, dueEnd);
 
         assertThat(marks(archive)).containsExactly(left.split(" "));
         new Archives(reports).check(archive);
@@ -89,8 +78,8 @@ class RewriteTest {
     @Test
     void shouldReplaceOnlyTheAffectedPartsAndListThemUntilTheUpload() throws IOException {
         List<Object> before = fileKeys();
-        rewrite(archive, 116);
-        rewrite(archive, 118);
+        rewrite(archive, 17);
+        rewrite(archive, 19);
 
         assertThat(fileKeys()).containsSubsequence(before.get(1), before.get(4), before.get(5));
         assertThat(Files.readAllLines(archive.resolve(".rewritten"))).containsExactly(name(0), name(2), name(3));
@@ -100,15 +89,15 @@ class RewriteTest {
     @Test
     void shouldFinishAfterAKillAtEveryStep() throws IOException {
         List<Path> killed = new ArrayList<>();
-        rewrite(archive, LATE_S, () -> killed.add(copy(archive, "killed-" + killed.size())));
+        rewrite(archive, ALL, () -> killed.add(copy(archive, "killed-" + killed.size())));
 
-        assertThat(killed).hasSize(2 + 3 * 4 + 2);
+        assertThat(killed).hasSize(2 + 3 * 4 + 2 + 2);
         for (Path left : killed) {
             new Archives(reports).check(left);
             new Archives(reports).restore(left, Range.ALL, Path.of(left + "-restored"), null);
             assertThat(marks(Path.of(left + "-restored"))).contains("young").doesNotContain("name", "prefix", "offset");
 
-            rewrite(left, LATE_S);
+            rewrite(left, ALL);
             assertThat(marks(left)).containsExactly("young", "later");
             assertThat(SampleArchive.read(left)).isEqualTo(SampleArchive.read(archive));
             assertThat(left.resolve(".rewritten")).hasSameTextualContentAs(archive.resolve(".rewritten"));
@@ -118,7 +107,7 @@ class RewriteTest {
     @Test
     void shouldKeepThePartIfAWriteFails() throws IOException {
         int[] steps = {0};
-        assertThatThrownBy(() -> rewrite(archive, LATE_S, () -> {
+        assertThatThrownBy(() -> rewrite(archive, ALL, () -> {
                     if (++steps[0] == 4) {
                         throw new UncheckedIOException(new IOException("No space left on device"));
                     }
@@ -131,31 +120,30 @@ class RewriteTest {
 
     @Test
     void shouldReadNoPartThatNoNewErasureCanReach() throws IOException {
-        rewrite(archive, LATE_S);
+        rewrite(archive, ALL);
         spoil(0);
         spoil(2);
-        rewrite(archive, LATE_S + 1);
+        rewrite(archive, ALL);
         add(erasure(24, 1, new Erasure("mail-*", 24)));
-        rewrite(archive, LATE_S + 2);
+        rewrite(archive, ALL);
         assertThat(marks(archive)).containsExactly("later");
 
         add(erasure(25, 1, new Erasure("customer-*", 25)));
-        assertThatThrownBy(() -> rewrite(archive, LATE_S + 3))
+        assertThatThrownBy(() -> rewrite(archive, ALL))
                 .isNotInstanceOf(ArchiveException.class)
                 .hasMessageContainingAll("erased messages may remain", name(0));
         assertThat(marks(archive)).isEmpty();
-        assertThatThrownBy(() -> rewrite(archive, LATE_S + 4)).hasMessageContaining(name(0));
+        assertThatThrownBy(() -> rewrite(archive, ALL)).hasMessageContaining(name(0));
     }
 
     @Test
     void shouldRewriteAPartThatComesBack() throws IOException {
         Path first = part(0);
         Path inBucket = Files.move(first, folder.resolve("in-bucket"));
-        rewrite(archive, LATE_S);
-        assertThat(notes).anyMatch(note -> note.contains("may remain in the parts before offset 4"));
+        assertThatThrownBy(() -> rewrite(archive, ALL)).hasMessageContaining("from offset 0 to before 4");
 
         Files.move(inBucket, first);
-        rewrite(archive, LATE_S);
+        rewrite(archive, ALL);
         assertThat(marks(archive)).containsExactly("young", "later");
     }
 
@@ -164,52 +152,11 @@ class RewriteTest {
         List<Entry> read = new ArrayList<>();
         Archive.open(archive).read(Archive.Selection.from(0), (previousEpoch, records) -> {
             records.forEach(read::add);
-            rewrite(archive, LATE_S);
+            rewrite(archive, ALL);
         });
 
         assertThat(read).hasSameSizeAs(log).startsWith(log.get(0), log.get(1));
         assertThat(marks(archive)).containsExactly("young", "later");
-    }
-
-    @Test
-    void shouldNotWaitForAnErasureFromTheFuture() throws IOException {
-        add(erasureAt(24, Long.MAX_VALUE / 2, "mail-*"));
-        add(erasure(25, 1, new Erasure("customer-1", 25)));
-        rewrite(archive, 124);
-        assertThat(marks(archive)).containsExactly("young", "later");
-
-        rewrite(archive, 125);
-        assertThat(marks(archive)).isEmpty();
-    }
-
-    @Test
-    void shouldRewriteInABackupUnlessTheAgeIsForever() throws IOException {
-        log.add(erasureAt(24, System.currentTimeMillis(), "mail-*"));
-        try (SampleSource node = new SampleSource()) {
-            node.entries = log;
-            new Archives(reports).save(node.source(true), archive, false, Optional.empty(), Age.FOREVER);
-            assertThat(marks(archive)).hasSize(7);
-            new Archives(reports).save(node.source(true), archive, false, Optional.of(Age.FOREVER), Age.of("14d"));
-            assertThat(marks(archive)).containsExactly("young", "later");
-            new Archives(reports).save(node.source(true), archive, false, Optional.empty(), Age.of("0s"));
-            assertThat(marks(archive)).containsExactly("later");
-        }
-    }
-
-    @Test
-    void shouldTakeTheTimeOfANodeWhoseClockIsEarlier() throws Exception {
-        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            URI url = URI.create("http://127.0.0.1:" + node.getLocalPort());
-            FutureTask<Long> now = new FutureTask<>(new BackupSource(
-                    url, Optional.empty(), Optional.empty(), true, Duration.ofSeconds(30))::earlierClockMs);
-            new Thread(now).start();
-            try (Socket call = node.accept()) {
-                call.getOutputStream()
-                        .write("HTTP/1.1 200 OK\r\nDate: Thu, 01 Jan 1970 00:01:00 GMT\r\nContent-Length: 0\r\n\r\n"
-                                .getBytes(UTF_8));
-                assertThat(now.get()).isBetween(60_000L, 62_000L);
-            }
-        }
     }
 
     static Stream<Release> releases() {
@@ -228,30 +175,24 @@ class RewriteTest {
                         (epoch, records) -> erasures.applyWithCopies(records).forEach(shown::add));
         assertThat(SampleArchive.read(old)).isNotEqualTo(shown);
 
-        rewrite(old, Integer.MAX_VALUE);
+        rewrite(old, ALL);
 
         assertThat(SampleArchive.read(old)).isEqualTo(shown);
         new Archives(reports).check(old);
     }
 
-    private void rewrite(Path directory, long nowS) throws IOException {
-        rewrite(directory, nowS, () -> {});
+    private void rewrite(Path directory, long dueEnd) throws IOException {
+        rewrite(directory, dueEnd, () -> {});
     }
 
-    private void rewrite(Path directory, long nowS, Runnable afterStep) throws IOException {
+    private void rewrite(Path directory, long dueEnd, Runnable afterStep) throws IOException {
         try (ArchiveWriter writer = new ArchiveWriter(directory, 1, Long.MAX_VALUE, afterStep)) {
-            new Rewrite(directory, writer, Archive.open(directory), reports).run(AGE, () -> nowS * 1_000);
+            new Rewrite(directory, writer, Archive.open(directory), reports).run(Math.min(dueEnd, writer.end()));
         }
     }
 
     private void add(Entry entry) throws IOException {
         SampleArchive.add(archive, LOG, List.of(entry), 1);
-    }
-
-    private static Entry erasureAt(long offset, long ms, String streams) {
-        String message = new Erasure(streams, offset).message("");
-        return new Entry(
-                offset, 1, ms, 0, "", Erasure.STREAM, RecordFormat.UNKNOWN_PREVIOUS, message, Entry.Kind.ERASURE, "");
     }
 
     /** Damages a part in a way that only reading it shows. */

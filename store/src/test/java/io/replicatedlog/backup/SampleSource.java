@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.age.AgeReading;
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.log.RecordFormat;
@@ -17,8 +19,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** A node that answers the two requests of a backup. */
+/** A node that answers the requests of a backup. */
 final class SampleSource implements AutoCloseable {
 
     /** The query and the last entry of each request for a backup. */
@@ -42,12 +45,23 @@ final class SampleSource implements AutoCloseable {
     /** So many requests for a backup get 429 first. */
     final AtomicInteger overloads = new AtomicInteger();
 
+    /** The query of each result of a backup. */
+    final List<String> results = new CopyOnWriteArrayList<>();
+
+    /** {@code null} for a node of 0.11.0, which measures nothing for others. */
+    volatile UUID process = new UUID(0, 1);
+
+    final AtomicLong uptimeMs = new AtomicLong();
+    volatile Ages ages = Ages.NONE;
+
     private final HttpServer server;
 
     SampleSource() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/api/v1/cluster", this::answerState);
         server.createContext("/api/v1/backup", this::answerBackup);
+        server.createContext("/api/v1/backup/result", this::answerResult);
+        server.createContext(AgeReading.PATH, this::answerAges);
         server.start();
     }
 
@@ -73,6 +87,16 @@ final class SampleSource implements AutoCloseable {
     private void answerState(HttpExchange exchange) throws IOException {
         String text = state == null ? "{\"logId\":\"" + log + "\",\"start\":" + start + "}" : state;
         send(exchange, text.isEmpty() ? 403 : 200, text.getBytes(UTF_8));
+    }
+
+    private void answerResult(HttpExchange exchange) throws IOException {
+        results.add(exchange.getRequestURI().getQuery());
+        send(exchange, process == null ? 404 : 200, new byte[0]);
+    }
+
+    private void answerAges(HttpExchange exchange) throws IOException {
+        String text = new AgeReading(log, ages, process, uptimeMs.get()).text();
+        send(exchange, process == null ? 404 : 200, text.getBytes(UTF_8));
     }
 
     private void answerBackup(HttpExchange exchange) throws IOException {

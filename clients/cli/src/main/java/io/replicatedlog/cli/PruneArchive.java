@@ -3,11 +3,13 @@ package io.replicatedlog.cli;
 import io.replicatedlog.backup.Prune;
 import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.cli.shell.TimestampsOption;
 import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,12 +29,15 @@ final class PruneArchive implements Callable<Integer> {
             description = "Keep each part that contains an entry younger than this, like 6mo or 7y.")
     Age keep;
 
+    @Mixin
+    TimestampsOption timestamps;
+
     @Option(names = "--dry-run", description = "Only show what would be deleted.")
     boolean isDryRun;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask for confirmation.")
+            description = "Do not ask for confirmation. Required in scripts.")
     boolean isConfirmed;
 
     PruneArchive(Shell shell) {
@@ -41,10 +46,12 @@ final class PruneArchive implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-
+        if (!isDryRun) {
+            shell.requireConsent("prune", isConfirmed);
+        }
         shell.archives(shell::print)
                 .prune(
-                        new Prune(directory, keep, System.currentTimeMillis(), isDryRun),
+                        new Prune(directory, timestamps.cutoff(keep), isDryRun),
                         question -> isConfirmed || shell.confirms(() -> question));
         return 0;
     }

@@ -1,6 +1,7 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Archive;
+import io.replicatedlog.backup.ArchiveBackup;
 import io.replicatedlog.backup.ArchiveException;
 import io.replicatedlog.backup.BackupSource;
 import io.replicatedlog.backup.FileNames;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,7 +29,6 @@ import picocli.CommandLine.Parameters;
 final class SaveBackup implements Callable<Integer> {
 
     private static final long MIN_PAUSE_MS = 1_000;
-    private static final String ERASE_AFTER = "14d";
 
     private final Shell shell;
 
@@ -74,9 +73,17 @@ final class SaveBackup implements Callable<Integer> {
             names = "--erase-after",
             converter = AgeOption.ToKeepOrForever.class,
             paramLabel = "AGE",
-            description = "Remove erased messages from an archive once their erasure is this old; until then, you can"
-                    + " recover them. Use forever for a locked bucket. Default: " + ERASE_AFTER + ".")
+            description =
+                    "Store in the archive how long it keeps erased messages after their erasure arrives, so that you can"
+                            + " recover them. Use forever for a locked bucket. Default: " + ArchiveBackup.ERASE_AFTER
+                            + "; an archive with --keep has no default.")
     Age eraseAfter;
+
+    @Option(
+            names = "--upload",
+            paramLabel = "REMOTE",
+            description = "Upload the archive with rclone, into a folder of its own below this path, like s3:logs.")
+    String upload;
 
     SaveBackup(Shell shell) {
         this.shell = shell;
@@ -87,16 +94,22 @@ final class SaveBackup implements Callable<Integer> {
 
         if (Archive.isMeant(file)) {
             shell.ending().reached("no entry was saved");
-            extend(isGapAccepted, Optional.ofNullable(keep)).forEach(shell::print);
+            ArchiveBackup.Options options = new ArchiveBackup.Options(
+                    FileNames.path(file),
+                    isGapAccepted,
+                    Optional.ofNullable(keep),
+                    Optional.ofNullable(eraseAfter),
+                    Optional.ofNullable(upload));
+            shell.archives(shell::print).save(source(), options);
             while (isFollowing) {
                 Thread.sleep(Math.max(every.ms(), MIN_PAUSE_MS));
-                extendAgain();
+                extendAgain(options.repeated());
             }
         } else if (isFollowing || isGapAccepted) {
             throw connection.misuse(
                     "--follow and --accept-gap need an archive: a directory, or a new name that ends with /");
-        } else if (keep != null || eraseAfter != null) {
-            throw connection.misuse((keep == null ? "--erase-after" : "--keep")
+        } else if (keep != null || eraseAfter != null || upload != null) {
+            throw connection.misuse((keep != null ? "--keep" : eraseAfter != null ? "--erase-after" : "--upload")
                     + " needs an archive: a directory, or a new name that ends with /");
         } else {
             shell.backups(file, Shell.OUT, shell::print).save(this::source, file);
@@ -104,20 +117,10 @@ final class SaveBackup implements Callable<Integer> {
         return 0;
     }
 
-    private List<String> extend(boolean acceptsGaps, Optional<Age> age) throws IOException {
-        return shell.archives(shell::print)
-                .save(
-                        source(),
-                        FileNames.path(file),
-                        acceptsGaps,
-                        age,
-                        Objects.requireNonNullElse(eraseAfter, Age.of(ERASE_AFTER)));
-    }
-
-    /** Only a fault of the archive ends the command. A later gap needs the operator's consent again. */
-    private void extendAgain() throws ArchiveException {
+    /** Only a fault of the archive ends the command. */
+    private void extendAgain(ArchiveBackup.Options options) throws ArchiveException {
         try {
-            extend(false, Optional.empty()).forEach(shell::progress);
+            shell.archives(shell::progress).save(source(), options);
         } catch (ArchiveException e) {
             throw e;
         } catch (IOException | CommandFailure e) {

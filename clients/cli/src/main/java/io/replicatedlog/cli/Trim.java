@@ -1,6 +1,7 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.ArchiveException;
+import io.replicatedlog.backup.BackupSource;
 import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.calls.Connection;
@@ -9,10 +10,12 @@ import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.JsonLine;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.cli.shell.TimestampsOption;
 import io.replicatedlog.syntax.Age;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +59,9 @@ final class Trim implements Callable<Integer> {
             description = "With --archived: keep entries younger than this, like 30d.")
     Age keep;
 
+    @Mixin
+    TimestampsOption timestamps;
+
     @Option(names = "--force", description = "Also delete protected entries, and those that a consumer has not read.")
     boolean isForced;
 
@@ -85,7 +91,7 @@ final class Trim implements Callable<Integer> {
         shell.ending().reached(NOTHING_DELETED);
         AdminCalls calls = new AdminCalls(shell, connection);
         AdminCalls.Answer state = calls.state();
-        long before = offset == null ? archivedBefore(calls, state.body()) : offset;
+        long before = offset == null ? archivedBefore(calls, state) : offset;
         long oldStart = start(state.body());
         long end = state.body().getJsonNumber("end").longValue();
         // The trim is repeated until its entries are committed, so it must not name entries that are still to come.
@@ -204,12 +210,14 @@ final class Trim implements Callable<Integer> {
                 .orElse("No known backup has these entries");
     }
 
-    private long archivedBefore(AdminCalls calls, JsonObject state) throws IOException, InterruptedException {
-        long keptMs = System.currentTimeMillis() - keep.ms();
-        String log = state.getString("logId", "");
+    private long archivedBefore(AdminCalls calls, AdminCalls.Answer state) throws IOException, InterruptedException {
+        String log = state.body().getString("logId", "");
+        BackupSource node = new BackupSource(
+                URI.create(state.node()), connection.token(), connection.tls(), true, connection.timeout());
         long before;
         try {
-            before = shell.archives(shell::print).archivedBefore(archive, log, start(state), keptMs);
+            before = shell.archives(shell::print)
+                    .trimmableBefore(archive, log, start(state.body()), timestamps.cutoff(keep), node);
         } catch (ArchiveException e) {
             throw new CommandFailure(e.getMessage() + "; " + NOTHING_DELETED, e);
         }

@@ -2,6 +2,8 @@ package io.replicatedlog.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.age.AgeReading;
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.Archive;
 import io.replicatedlog.backup.Part;
 import io.replicatedlog.cli.Sandbox.Result;
@@ -92,6 +94,8 @@ class BackupOptionsTest {
         "check @log, 0, offset 0 to before 7",
         "backup @new --erase-after 1d, 2, --erase-after needs an archive",
         "backup @archive --erase-after 6m, 2, m means minutes",
+        "backup @new --upload s3:logs, 2, --upload needs an archive",
+        "prune @archive --keep 1d --yes, 1, add --trust-timestamps",
         "backup @new --follow, 2, need an archive",
         "backup @new --accept-gap, 2, need an archive"
     })
@@ -108,7 +112,7 @@ class BackupOptionsTest {
         Entry erasure = new Entry(
                 4,
                 1,
-                System.currentTimeMillis() - days * DAY_MS,
+                0,
                 0,
                 "",
                 Erasure.STREAM,
@@ -116,7 +120,12 @@ class BackupOptionsTest {
                 new Erasure("s", 4).message(""),
                 Entry.Kind.ERASURE,
                 "");
-        state(node, "READ_WRITE", 0, 5).on("/backup", 200, part(LOG, 1, List.of(erasure)));
+        state(node, "READ_WRITE", 0, 5)
+                .on("/backup", 200, part(LOG, 1, List.of(erasure)))
+                .on("/backup", 200, part(new Part(LOG, 5, 1, RecordFormat.VERSION), List.of()))
+                .on("/ages", 200, new AgeReading(LOG, Ages.NONE, LOG, 0).text())
+                .on("/ages", 200, new AgeReading(LOG, Ages.NONE, LOG, days * DAY_MS).text());
+        assertThat(run("backup @archive").err()).isEmpty();
 
         Result result = run("backup @archive");
 
@@ -146,7 +155,7 @@ class BackupOptionsTest {
         "y, --keep 999y --yes, 0"
     })
     void shouldPruneOnlyWithConsent(String answer, String options, long start) throws IOException {
-        onTerminal(answer, "prune @archive " + options);
+        onTerminal(answer, "prune @archive --trust-timestamps " + options);
 
         assertThat(archive().start()).isEqualTo(start);
     }
@@ -192,7 +201,7 @@ class BackupOptionsTest {
         assertThat(box.succeed("backup " + arguments + " --token-file @token")).contains("offset 0 to before 6");
 
         assertThat(node.requests)
-                .filteredOn(request -> request.line().contains("/backup"))
+                .filteredOn(request -> request.line().startsWith("GET /api/v1/backup"))
                 .containsExactly(new StubNode.Request("GET /api/v1/backup" + query, "Bearer secret", null, ""));
     }
 
@@ -281,15 +290,16 @@ class BackupOptionsTest {
     }
 
     private static byte[] part(UUID log, long previousEpoch, List<Entry> entries) {
-        long from = entries.get(0).offset();
+        return part(new Part(log, entries.get(0).offset(), previousEpoch, RecordFormat.VERSION), entries);
+    }
+
+    private static byte[] part(Part header, List<Entry> entries) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.writeBytes(new Part(log, from, previousEpoch, RecordFormat.VERSION)
-                .encode()
-                .array());
+        bytes.writeBytes(header.encode().array());
         entries.forEach(entry -> bytes.writeBytes(RecordFormat.encode(entry)));
         CRC32C crc = new CRC32C();
         crc.update(bytes.toByteArray());
-        bytes.writeBytes(Part.end(from + entries.size(), crc).array());
+        bytes.writeBytes(Part.end(header.from() + entries.size(), crc).array());
         return bytes.toByteArray();
     }
 }

@@ -2,6 +2,8 @@ package io.replicatedlog.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.age.AgeReading;
+import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.Part;
 import io.replicatedlog.cli.Sandbox.Result;
 import io.replicatedlog.cli.calls.AdminCalls;
@@ -110,6 +112,20 @@ class TrimTest {
         assertThat(sent()).isEmpty();
     }
 
+    /** Such a node is of 0.11.0. */
+    @Test
+    void shouldTrimByTimestampsOnlyOnRequestIfTheNodeTellsNoAges() throws IOException {
+        node.on("/ages", 404, "").on("/ages", 404, "");
+        archiveThreeDays();
+        state(LOG).on("/trim", 200, "{'start':0}");
+
+        assertThat(run("trim --archived @archive --keep 36h").err()).contains("add --trust-timestamps");
+        assertThat(sent()).isEmpty();
+
+        box.succeed("trim --archived @archive --keep 36h --trust-timestamps");
+        assertThat(sent()).containsExactly("{'before':2,'force':false,'archived':true}");
+    }
+
     @Test
     void shouldNotAskWhatIsConfirmed() {
         state(LOG).on("/trim", 200, "{'start':5}");
@@ -178,6 +194,9 @@ class TrimTest {
         backup.write(Part.end(3, crc).array());
         Files.write(folder.resolve("backup"), backup.toByteArray());
         box.succeed("copy @backup @archive");
+        long dayMs = Duration.ofDays(1).toMillis();
+        Ages ages = Ages.NONE.seen(1).after(dayMs).seen(2).after(dayMs).seen(3).after(dayMs);
+        node.on("/ages", 200, new AgeReading(LOG, ages, LOG, 0).text());
     }
 
     private Result run(String line) {

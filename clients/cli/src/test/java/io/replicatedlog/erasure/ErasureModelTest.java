@@ -363,7 +363,8 @@ class ErasureModelTest {
             lastCopy = null;
             Night night = any(nights);
             steps.add("prune before " + night.offset());
-            InProcessCommand prune = command("prune @" + archive.name + " --keep " + night.hours() + "h --yes");
+            InProcessCommand prune =
+                    command("prune --trust-timestamps @" + archive.name + " --keep " + night.hours() + "h --yes");
             assertThat(prune.status()).as(prune.output()).isEqualTo(night.hours() < archive.keptHours ? 1 : 0);
             if (prune.status() == 0) {
                 archive.start = Math.max(archive.start, night.offset());

@@ -50,7 +50,7 @@ class KeepingArchiveTest extends LoneNode {
 
         assertThat(run(1, "prune @copy --keep 7d --yes"))
                 .contains("for 7 years, and --keep 7d means 7 days; nothing was deleted");
-        assertThat(run(0, "prune @copy --keep 2557d --yes")).startsWith("Deleted 1 part");
+        assertThat(run(0, "prune @copy --keep 2557d --yes --trust-timestamps")).startsWith("Deleted 1 part");
 
         assertThat(run(0, "check @copy")).contains("from offset 1 to").endsWith("for 7 years\n");
         run(1, "prune @copy --keep 2556d --yes");
@@ -67,7 +67,7 @@ class KeepingArchiveTest extends LoneNode {
         assertThat(run(0, "backup @archive/ --keep 24h")).doesNotContain("Until now");
 
         assertThat(ages("archive")).containsExactly("29990101T000000Z-forever.keep", "29990101T000001Z-1d.keep");
-        assertThat(run(0, "prune @archive --keep 1d --yes")).startsWith("Deleted 1 part");
+        assertThat(run(0, "prune @archive --keep 1d --yes --trust-timestamps")).startsWith("Deleted 1 part");
     }
 
     @Test
@@ -112,7 +112,7 @@ class KeepingArchiveTest extends LoneNode {
     @Test
     void shouldWarnOfPrunedEntriesUntilTheLogHasTrimmedThem() {
         run(0, "backup @archive/");
-        run(0, "prune @archive --keep 7y --yes");
+        run(0, "prune @archive --keep 7y --yes --trust-timestamps");
 
         assertThat(run(0, "backup @archive/"))
                 .contains("lacks the entries from offset 0 to before 1, which the log still has");

@@ -25,10 +25,14 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Answers the reads and the backups of commands from a single node in this process, without the platform. */
 public final class ReadServer implements AutoCloseable {
+
+    /** A backup succeeds without these endpoints. */
+    private static final Set<String> UNKNOWN = Set.of("/api/v1/ages", "/api/v1/backup/result");
 
     private final HttpServer server;
     private final Supplier<ReplicatedLogNode> nodes;
@@ -49,7 +53,11 @@ public final class ReadServer implements AutoCloseable {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         int status = 200;
         try {
-            write(node, exchange.getRequestURI(), body);
+            if (UNKNOWN.contains(exchange.getRequestURI().getPath())) {
+                status = 404;
+            } else {
+                write(node, exchange.getRequestURI(), body);
+            }
         } catch (TrimmedException e) {
             status = 410;
             body.writeBytes(("{\"type\":\"trimmed\",\"start\":" + e.start() + "}").getBytes(UTF_8));

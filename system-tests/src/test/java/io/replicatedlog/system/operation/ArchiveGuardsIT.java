@@ -33,9 +33,6 @@ class ArchiveGuardsIT {
     private static final Path RELEASED = Release.WITH_PACKAGES.file("data/archive");
     private static final String FOLDER = "logs/20260301T020000Z/";
 
-    /** The exit status of rclone for a changed file that is immutable. */
-    private static final int RCLONE_REJECTS = 6;
-
     /** Long enough for five calls of rclone on a busy machine. */
     private static final Duration LOCK = Duration.ofSeconds(30);
 
@@ -152,13 +149,12 @@ class ArchiveGuardsIT {
 
             shell("for part in archive/*-e0-*.part; do echo damage >>$part; done")
                     .output();
-            unit(bucket).with("ARCHIVE_ERASE_AFTER", "forever").output(RCLONE_REJECTS);
+            unit(bucket).with("ARCHIVE_ERASE_AFTER", "forever").output(1);
             assertThat(allVersions(bucket)).doesNotContain("damage");
 
             shell("echo 'still uploaded' | replicated-log append order-2; replicated-log erase order-1 --yes")
                     .output();
-            assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output(RCLONE_REJECTS))
-                    .contains("erased messages may remain");
+            assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output(1)).contains("erased messages may remain");
             assertThat(allVersions(bucket)).contains("still uploaded").doesNotContain("damage");
         }
     }
@@ -173,7 +169,10 @@ class ArchiveGuardsIT {
     }
 
     private String runUnit(Bucket bucket, String keep) throws IOException {
-        return unit(bucket).with("ARCHIVE_KEEP", keep).output();
+        return unit(bucket)
+                .with("ARCHIVE_ERASE_AFTER", keep.isEmpty() ? "" : "forever")
+                .with("ARCHIVE_KEEP", keep)
+                .output();
     }
 
     /** The lines of the backup's unit that extend and upload the archive. */

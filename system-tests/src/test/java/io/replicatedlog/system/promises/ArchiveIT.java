@@ -160,6 +160,36 @@ class ArchiveIT {
     }
 
     @Test
+    void shouldCountOnlyABackupThatIsStoredAndUploaded() {
+        append("events", "first");
+        assertThat(secondary.admin().get("/api/v1/backup").status()).isEqualTo(200);
+        assertThat(as(BACKUP, "backup archive/ --upload /dev/null/bucket").output(1))
+                .contains("holds the entries", "The upload to /dev/null/bucket/");
+
+        double failed = Metrics.of(secondary.admin()).value("replicatedlog_last_backup_failure_timestamp_seconds");
+        assertThat(failed).isGreaterThan(Instant.now().minusSeconds(300).getEpochSecond());
+        assertThat(secondary.admin().cluster().getJsonObject("storage")).doesNotContainKey("lastBackup");
+
+        run(BACKUP, "backup archive/ --upload bucket");
+
+        assertThat(Metrics.of(secondary.admin()).value("replicatedlog_last_backup_timestamp_seconds"))
+                .isGreaterThan(failed);
+    }
+
+    @Test
+    void shouldRemoveAnErasedMessageAndTrimOnceTheNodeHasMeasuredTheTime() {
+        append("customer-1", "lives at 1 Main Street");
+        run(BACKUP, "backup archive/ --erase-after 1s");
+        run(ADMIN, "erase --yes customer-1");
+        assertThat(run(BACKUP, "backup archive/")).doesNotContain("Removed erased messages");
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> run(BACKUP, "backup archive/").contains("Removed erased messages from 1 part"));
+
+        assertThat(run("log-trimmer", "trim --archived archive/ --keep 1s")).contains("Deleted 2 entries");
+    }
+
+    @Test
     void shouldEraseMessagesThatOnlyTheArchiveHas() {
         append("customer-1", "by its stream");
         long copy = primary.admin().end();

@@ -39,6 +39,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/appends",
             "/api/v1/ingest/{name}",
             "/api/v1/ingest/{name}/v1/logs",
+            "/api/v1/backup/result",
             "/api/v1/trim",
             "/api/v1/erase",
             "/api/v1/consumers/{name}",

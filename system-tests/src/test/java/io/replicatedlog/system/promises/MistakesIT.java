@@ -62,7 +62,7 @@ class MistakesIT {
             LogClient log = cluster.awaitPrimary().admin();
             ORDERS.forEach(event -> log.append("order-17", event, "all", 30_000));
             long audited = log.append("audit-orders", AUDITED, "all", 30_000).offset();
-            run("backup archive/ --keep " + ofThePage("ARCHIVE_KEEP").get("ARCHIVE_KEEP"));
+            run("backup archive/ --keep " + ofThePage("ARCHIVE_KEEP").get("ARCHIVE_KEEP") + " --erase-after 14d");
             tryEachCommand(audited);
 
             cluster.awaitPrimary().node().kill();

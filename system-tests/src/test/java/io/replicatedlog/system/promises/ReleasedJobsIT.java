@@ -96,7 +96,7 @@ class ReleasedJobsIT {
         String continued = run("read --backup pruned/ --json").output();
         assertThat(continued).startsWith(recorded).contains("behind the pruned archive");
 
-        run("prune pruned/ --keep 1s --yes").output();
+        run("prune pruned/ --keep 1s --yes --trust-timestamps").output();
 
         assertThat(run("read --backup pruned/ --json").output()).isEqualTo(continued.substring(recorded.length()));
     }
@@ -122,7 +122,7 @@ class ReleasedJobsIT {
         new RecordedData(release).copy("guarded", folder.resolve("guarded"));
         append("notes", "behind the guarded archive");
 
-        run("backup guarded/").output();
+        run("backup guarded/ --erase-after forever").output();
 
         assertThat(run("prune guarded/ --keep 6y --yes").output(1)).contains("7 years");
         run("prune guarded/ --keep 7y --dry-run").output();

@@ -100,6 +100,7 @@ class TrueAnswersTableTest {
         assertThat(ApiDescription.operations()
                         .filter(one -> !one.path().endsWith("/v1/logs")) // ingest, with the errors of OTLP
                         .filter(one -> !one.path().endsWith("/errors")) // changes only the memory of the primary
+                        .filter(one -> !one.path().endsWith("/backup/result")) // changes only a note of one node
                         .filter(one -> !Set.of("GET", "HEAD", "OPTIONS").contains(one.method())
                                 && one.path().startsWith("/api/v1/"))
                         .map(one -> one.method() + " " + one.path().replaceAll("\\{[a-z]+}", "[^/]+")))

@@ -101,6 +101,7 @@ class RightsIT {
             HEAD /streams/salary-1              |                                                     | AR
             GET /backup                         |                                                     | AB
             GET /ages                           |                                                     | ABT
+            POST /backup/result?failed=true     |                                                     | AB
             GET /ready                          |                                                     | ARWBETrwce*?
             GET /cluster                        |                                                     | ARWBETrwce*
             GET /cluster/primary                |                                                     | ARWBETrwce*
