@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
-/** Writes the JSON of one entry after another. Of an entry that is too large, it keeps only the start. Not thread-safe. */
+/** Writes the JSON of one entry after another. Not thread-safe. */
 final class EntryWriter {
 
     private static final JsonFactory GENERATORS = JsonFactory.builder()
@@ -17,20 +17,23 @@ final class EntryWriter {
             .build()
             .setRootValueSeparator(null);
 
-    private final int keptBytes;
+    private final LongConsumer written;
     private final LongConsumer heap;
     private final JsonGenerator json;
-    private byte[] start = {};
-    private long length;
+    private byte[] buffer = {};
+    private int length;
 
     /** Writes one JSON value. */
     interface Value {
         void writeTo(EntryWriter entry) throws IOException;
     }
 
-    /** @param heap reserves bytes until the request is answered */
-    EntryWriter(int keptBytes, LongConsumer heap) throws IOException {
-        this.keptBytes = keptBytes;
+    /**
+     * @param written is told of all bytes before they are kept, and throws if they are too many
+     * @param heap reserves bytes until the request is answered
+     */
+    EntryWriter(LongConsumer written, LongConsumer heap) throws IOException {
+        this.written = written;
         this.heap = heap;
         this.json = GENERATORS.createGenerator(new OutputStream() {
             @Override
@@ -48,18 +51,18 @@ final class EntryWriter {
     /**
      * Replaces the previous entry.
      *
-     * @return the length of the whole entry
+     * @return the length of the entry
      */
-    long write(Value entry) throws IOException {
+    int write(Value entry) throws IOException {
         length = 0;
         entry.writeTo(this);
         json.flush();
         return length;
     }
 
-    /** The kept bytes of the entry, followed by unused ones. */
-    byte[] start() {
-        return start;
+    /** The bytes of the entry, followed by unused ones. */
+    byte[] buffer() {
+        return buffer;
     }
 
     JsonGenerator json() {
@@ -74,15 +77,14 @@ final class EntryWriter {
     }
 
     private void append(byte[] bytes, int from, int count) {
-        int kept = (int) Math.min(count, keptBytes - length);
-        if (kept > 0) {
-            if (length + kept > start.length) {
-                int larger = (int) Math.min(2 * (length + kept), keptBytes);
-                heap.accept(larger - start.length);
-                start = Arrays.copyOf(start, larger);
-            }
-            System.arraycopy(bytes, from, start, (int) length, kept);
+        written.accept(count);
+        int needed = length + count;
+        if (needed > buffer.length) {
+            int larger = Math.max(needed, buffer.length + buffer.length / 2);
+            heap.accept(larger - buffer.length);
+            buffer = Arrays.copyOf(buffer, larger);
         }
-        length += count;
+        System.arraycopy(bytes, from, buffer, length, count);
+        length = needed;
     }
 }

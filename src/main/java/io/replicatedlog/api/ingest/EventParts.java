@@ -13,11 +13,12 @@ import java.util.function.LongConsumer;
  */
 final class EventParts {
 
+    static final int ESCAPE_BYTES = 6;
+
     /** The size at which the next part starts. */
     private static final int ENOUGH_BYTES = 4 << 20;
 
     private static final int START_BYTES = "{\"messages\":[".length();
-    private static final int ESCAPE_BYTES = 6;
 
     /** Two quotes and a comma. */
     private static final int PUNCTUATION_BYTES = 3;
@@ -65,31 +66,18 @@ final class EventParts {
         return bounds.maxMessageBytes();
     }
 
+    /** The limit of a message once it is escaped for the JSON of an append. */
+    int maxQuotedBytes() {
+        return most - START_BYTES - PUNCTUATION_BYTES;
+    }
+
     /** Returns whether an append can have this message. Reads no byte of one that is too long. */
-    boolean fits(byte[] text, int from, long bytes) {
+    boolean fits(byte[] text, int from, int bytes) {
         return START_BYTES + size(text, from, bytes) <= most;
     }
 
-    /**
-     * The number of bytes of the longest start of a message that fits, and ends between two characters.
-     *
-     * @param text a message that does not fit
-     * @param moreBytes follow the start, and need no escapes
-     */
-    int fittingBytes(byte[] text, int from, int moreBytes) {
-        long room = most - START_BYTES - PUNCTUATION_BYTES - moreBytes - quotedSize(text[from]);
-        int at = from;
-        while (room >= 0 && at - from < bounds.maxMessageBytes() - moreBytes) {
-            room -= quotedSize(text[++at]);
-        }
-        while ((text[at] & 0xC0) == 0x80) {
-            at--;
-        }
-        return at - from;
-    }
-
     /** Adds a message if it {@link #fits}, and returns whether it did. */
-    boolean offer(byte[] text, int from, long bytes) {
+    boolean offer(byte[] text, int from, int bytes) {
         long size = size(text, from, bytes);
         if (START_BYTES + size > most) {
             return false;
@@ -97,30 +85,31 @@ final class EventParts {
         if (messages == bounds.maxBatchEntries() || jsonBytes + size > Math.min(most, ENOUGH_BYTES)) {
             finishPart();
         }
-        int needed = buffer.position() + Integer.BYTES + (int) bytes;
+        int needed = buffer.position() + Integer.BYTES + bytes;
         if (needed > buffer.capacity()) {
             int larger = (int) Math.max(needed, Math.min(2L * buffer.capacity(), ENOUGH_BYTES));
             heap.accept(larger - buffer.capacity());
             buffer = ByteBuffer.allocate(larger).put(buffer.flip());
         }
-        buffer.putInt((int) bytes).put(text, from, (int) bytes);
+        buffer.putInt(bytes).put(text, from, bytes);
         jsonBytes += messages++ == 0 ? size - 1 : size; // no comma precedes the first message
         return true;
     }
 
     /** The bytes that a message adds to the JSON, at most. */
-    private long size(byte[] text, int from, long bytes) {
+    private long size(byte[] text, int from, int bytes) {
         if (bytes > bounds.maxMessageBytes()) {
             return most;
         }
         long size = PUNCTUATION_BYTES;
-        for (int i = from; i < from + (int) bytes; i++) {
+        for (int i = from; i < from + bytes; i++) {
             size += quotedSize(text[i]);
         }
         return size;
     }
 
-    private static int quotedSize(byte next) {
+    /** The most bytes that one byte of a text takes in a JSON string. */
+    static int quotedSize(byte next) {
         if (next == '"' || next == '\\') {
             return 2;
         }

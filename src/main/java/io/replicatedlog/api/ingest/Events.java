@@ -1,13 +1,11 @@
 package io.replicatedlog.api.ingest;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -19,6 +17,7 @@ final class Events implements JsonEvents.Sink {
     static final int MAX_WRITTEN_BYTES = 64 << 20;
 
     private final EventParts appends;
+    private final Pieces pieces;
     private final boolean keepsInvalid;
     private final Optional<Map<String, String>> headers;
     private final LongConsumer heap;
@@ -28,13 +27,14 @@ final class Events implements JsonEvents.Sink {
 
     private long writtenBytes;
     private int count;
+    private int lastBytes;
     private int keptAsText;
-    private int shortened;
+    private int inPieces;
     private int rejected;
     private int replacedBytes;
 
     /** The numbers of invalid events, by their outcome, and of the bytes that were replaced in events. */
-    record Invalid(int keptAsText, int shortened, int rejected, int replacedBytes) {}
+    record Invalid(int keptAsText, int inPieces, int rejected, int replacedBytes) {}
 
     /**
      * @param keepsInvalid whether a broken or oversized event is stored, instead of refusing the request
@@ -43,6 +43,7 @@ final class Events implements JsonEvents.Sink {
      */
     Events(EventParts appends, boolean keepsInvalid, Optional<Map<String, String>> headers, LongConsumer heap) {
         this.appends = appends;
+        this.pieces = new Pieces(appends);
         this.keepsInvalid = keepsInvalid;
         this.headers = headers;
         this.heap = heap;
@@ -53,7 +54,7 @@ final class Events implements JsonEvents.Sink {
     }
 
     Invalid invalid() {
-        return new Invalid(keptAsText, shortened, rejected, replacedBytes);
+        return new Invalid(keptAsText, inPieces, rejected, replacedBytes);
     }
 
     /** Adds an event that is valid JSON. */
@@ -85,34 +86,49 @@ final class Events implements JsonEvents.Sink {
     }
 
     void add(EntryWriter.Value event) {
-        long length = write(event);
-        store(writer.start(), 0, length);
+        int length = write(event);
+        store(writer.buffer(), 0, length);
     }
 
     /** As {@link #add(EntryWriter.Value)}, but rejects an oversized event alone instead of refusing the request. */
     void offer(EntryWriter.Value event) {
-        long length = write(event);
-        if (keepsInvalid || appends.fits(writer.start(), 0, length)) {
-            store(writer.start(), 0, length);
+        int length = write(event);
+        if (keepsInvalid || appends.fits(writer.buffer(), 0, length)) {
+            store(writer.buffer(), 0, length);
         } else {
+            count(length);
             rejected++;
         }
     }
 
-    private long write(EntryWriter.Value event) {
+    /**
+     * Returns the appends of all events.
+     *
+     * @throws BadRequestProblem if the only event is oversized: a rejection then costs no other event, and tells the sender
+     */
+    List<EventParts.Part> finish() {
+        if (count == 1 && inPieces + rejected > 0) {
+            throw tooLarge();
+        }
+        return appends.finish();
+    }
+
+    private int write(EntryWriter.Value event) {
         try {
-            writer = writer == null ? new EntryWriter(appends.maxMessageBytes() + 1, heap) : writer;
-            long length = writer.write(headers.isEmpty() ? event : entry -> writeWithHeaders(event, entry));
-            writtenBytes += length;
-            if (writtenBytes > MAX_WRITTEN_BYTES) {
-                throw new BadRequestProblem(
-                        ProblemType.TOO_LARGE,
-                        "The entries of this body, each with its headers or its resource, exceed " + MAX_WRITTEN_BYTES
-                                + " bytes; send smaller batches");
-            }
-            return length;
+            writer = writer == null ? new EntryWriter(this::countWritten, heap) : writer;
+            return writer.write(headers.isEmpty() ? event : entry -> writeWithHeaders(event, entry));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private void countWritten(long bytes) {
+        writtenBytes += bytes;
+        if (writtenBytes > MAX_WRITTEN_BYTES) {
+            throw new BadRequestProblem(
+                    ProblemType.TOO_LARGE,
+                    "The entries of this body, each with its headers or its resource, exceed " + MAX_WRITTEN_BYTES
+                            + " bytes; send smaller batches");
         }
     }
 
@@ -129,25 +145,27 @@ final class Events implements JsonEvents.Sink {
         json.writeEndObject();
     }
 
-    /** @param text has at least one byte more than a message of an entry that is longer */
-    private void store(byte[] text, int from, long length) {
-        count++;
+    private void store(byte[] text, int from, int length) {
+        count(length);
         if (appends.offer(text, from, length)) {
             return;
         }
-        byte[] mark = (" [shortened from " + length + " bytes]").getBytes(US_ASCII);
-        if (!keepsInvalid || !appends.fits(mark, 0, mark.length)) {
-            throw new BadRequestProblem(
-                    ProblemType.TOO_LARGE,
-                    "Event " + count + " has " + length + " bytes; the limit of a message is "
-                            + appends.maxMessageBytes() + " (replicatedlog.max-message-bytes)");
+        if (!keepsInvalid || !pieces.arePossible()) {
+            throw tooLarge();
         }
-        int kept = appends.fittingBytes(text, from, mark.length);
-        byte[] entry = Arrays.copyOfRange(text, from, from + kept + mark.length);
-        System.arraycopy(mark, 0, entry, kept, mark.length);
-        if (!appends.offer(entry, 0, entry.length)) {
-            throw new IllegalStateException("A shortened event does not fit");
-        }
-        shortened++;
+        pieces.add(text, from, from + length);
+        inPieces++;
+    }
+
+    private void count(int bytes) {
+        count++;
+        lastBytes = bytes;
+    }
+
+    private BadRequestProblem tooLarge() {
+        return new BadRequestProblem(
+                ProblemType.TOO_LARGE,
+                "Event " + count + " has " + lastBytes + " bytes; the limit of a message is "
+                        + appends.maxMessageBytes() + " (replicatedlog.max-message-bytes)");
     }
 }

@@ -46,9 +46,6 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,9 +85,6 @@ public class IngestResource {
 
     /** The heap of a waiting request beside its events. */
     private static final int REQUEST_BYTES = 16 << 10;
-
-    /** 192 bits. */
-    private static final int DIGEST_CHARS = 32;
 
     private static final String KEY = "Idempotency-Key";
 
@@ -270,7 +264,7 @@ public class IngestResource {
         IntFunction<CompletionStage<AppendResult>> append = part -> appends.submit(Submission.of(
                 sender,
                 target.append(parts.get(part).messages(), config)
-                        .with(AppendCondition.ofKey(part == 0 ? key : digest(key + '\0' + part)))));
+                        .with(AppendCondition.ofKey(part == 0 ? key : Digest.of(key + '\0' + part)))));
         return new Delivery(parts.size(), append, threads, shutdown).start().thenApply(AppendResult::response);
     }
 
@@ -283,10 +277,10 @@ public class IngestResource {
         try {
             return bodies.read(request.body(), request.http().getContentLengthLong(), MAX_BYTES, bytes -> {
                 LongConsumer reserve = more -> heap.add(more, bytes.length);
-                EventParts collected = new EventParts(config.bounds(), frameBytes, reserve);
-                Events events = new Events(collected, keepsInvalid, kept, reserve);
+                EventParts parts = new EventParts(config.bounds(), frameBytes, reserve);
+                Events events = new Events(parts, keepsInvalid, kept, reserve);
                 Optional<String> id = decoder.decode(bytes, events, reserve);
-                return new Decoded(collected.finish(), id, events.invalid());
+                return new Decoded(events.finish(), id, events.invalid());
             });
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -296,7 +290,7 @@ public class IngestResource {
     private static Response withCounts(Response stored, Events.Invalid invalid) {
         String json = Json.createObjectBuilder(IngestRefusals.json(stored.getEntity()))
                 .add("keptAsText", invalid.keptAsText())
-                .add("shortened", invalid.shortened())
+                .add("shortened", invalid.inPieces())
                 .build()
                 .toString();
         return Response.fromResponse(stored)
@@ -320,16 +314,7 @@ public class IngestResource {
 
     /** Never made from the body alone: equal log lines are different events. */
     private static String key(String stream, Optional<String> senderId) {
-        return senderId.map(id -> digest(stream + '\0' + id))
+        return senderId.map(id -> Digest.of(stream + '\0' + id))
                 .orElseGet(() -> UUID.randomUUID().toString());
-    }
-
-    private static String digest(String text) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-            return Base64.getUrlEncoder().encodeToString(hash).substring(0, DIGEST_CHARS);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("Every Java platform has SHA-256", e);
-        }
     }
 }

@@ -19,7 +19,7 @@ class InvalidEventMeters {
     private MetricRegistry registry;
 
     private Counter keptAsText;
-    private Counter shortened;
+    private Counter inPieces;
     private Counter rejected;
 
     /** Creates this bean at startup, so that the first invalid event is an increase from 0. */
@@ -30,7 +30,7 @@ class InvalidEventMeters {
     @PostConstruct
     void register() {
         keptAsText = counter("text");
-        shortened = counter("shortened");
+        inPieces = counter("shortened");
         rejected = counter("rejected");
     }
 
@@ -38,13 +38,13 @@ class InvalidEventMeters {
         return registry.counter(
                 described(
                         "replicatedlog.ingest.invalid.events",
-                        "Events of accepted requests that were stored as text, shortened, or rejected alone"),
+                        "Events of accepted requests that were stored as text, stored in pieces, or rejected alone"),
                 new Tag("outcome", outcome));
     }
 
     void count(Events.Invalid invalid) {
         keptAsText.inc(invalid.keptAsText());
-        shortened.inc(invalid.shortened());
+        inPieces.inc(invalid.inPieces());
         rejected.inc(invalid.rejected());
     }
 }

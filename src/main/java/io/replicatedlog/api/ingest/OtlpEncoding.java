@@ -75,10 +75,10 @@ enum OtlpEncoding {
     /** An {@code ExportLogsServiceResponse}. Changed records are a warning: a partial success that rejects nothing. */
     ShortBody success(Events.Invalid invalid) {
         List<String> warnings = new ArrayList<>();
-        if (invalid.rejected() + invalid.shortened() > 0) {
-            warnings.add(invalid.rejected() + invalid.shortened()
+        if (invalid.rejected() + invalid.inPieces() > 0) {
+            warnings.add(invalid.rejected() + invalid.inPieces()
                     + " log records exceed replicatedlog.max-message-bytes, and were "
-                    + (invalid.rejected() > 0 ? "rejected; invalid=keep stores their start" : "shortened"));
+                    + (invalid.rejected() > 0 ? "rejected; invalid=keep stores them in pieces" : "stored in pieces"));
         }
         if (invalid.replacedBytes() > 0) {
             warnings.add(invalid.replacedBytes() + " bytes in strings are not UTF-8, and were stored as \"?\"");

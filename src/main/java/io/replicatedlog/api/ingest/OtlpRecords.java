@@ -36,7 +36,6 @@ final class OtlpRecords {
         }
     }
 
-    /** The parts that may be large come last, so that a shortened entry has the others. */
     private void write(ResourceLogs resource, ScopeLogs scope, LogRecord record) throws IOException {
         json.writeStartObject();
         time("time", record.getTimeUnixNano());

@@ -210,24 +210,86 @@ class EventFormatTest {
                 "200000");
     }
 
-    /** The body of an append has room for fewer control characters than a message. */
+    /** The body of an append has room for fewer escapes than a message. */
     @ParameterizedTest
-    @CsvSource({"x, 200000", "€, 199997", "🙂, 199996", "\\u0001, 55000"})
-    void shouldShortenAnOversizedEventAndMarkIt(String character, int leastBytes) {
+    @CsvSource({"x, 2", "€, 4", "🙂, 5", "'\"', 3", "\\, 3", "\\u0001, 8"})
+    void shouldStoreAnOversizedEventOfABatchInPieces(String character, int pieces) {
         keepsInvalid = true;
         bounds = Entries.bounds(
                 Map.of("replicatedlog.max-message-bytes", "200000", "replicatedlog.max-request-bytes", "331072"));
         String large = character.replace("\\u0001", "\1").repeat(200_001);
-        String mark = " [shortened from " + large.getBytes(UTF_8).length + " bytes]";
+        byte[] body = ("a\n" + large + "\nb").getBytes(UTF_8);
 
-        List<String> entries = decode("text/plain", null, true, ("a\n" + large + "\nb").getBytes(UTF_8));
+        List<String> entries = decode("text/plain", null, true, body);
 
-        assertThat(entries).hasSize(3).startsWith("a").endsWith("b");
-        assertThat(entries.get(1)).endsWith(mark);
-        assertThat(large).startsWith(entries.get(1).replace(mark, ""));
-        assertThat(entries.get(1).getBytes(UTF_8).length).isBetween(leastBytes, bounds.maxMessageBytes());
+        assertThat(entries).hasSize(pieces + 2).startsWith("a").endsWith("b");
+        assertThat(Entries.joined(entries.subList(1, pieces + 1))).isEqualTo(large);
+        assertThat(entries).allMatch(entry -> entry.getBytes(UTF_8).length <= bounds.maxMessageBytes());
         assertThat(appends).allMatch(append -> append.length <= bounds.maxRequestBytes());
-        assertThat(invalid.shortened()).isOne();
+        assertThat(invalid.inPieces()).isOne();
+        assertThat(decode("text/plain", null, true, body)).as("a retry").isEqualTo(entries);
+    }
+
+    @Test
+    void shouldStoreAnEventWholeOrRejectItAtEveryLimit() {
+        keepsInvalid = true;
+        Random random = new Random(5);
+        List<String> characters = List.of("a", "é", "€", "🙂", "\"", "\\", "\t", "\1");
+        for (int limit = 90; limit < 200; limit++) {
+            bounds = Entries.bounds(Map.of("replicatedlog.max-message-bytes", Integer.toString(limit)));
+            String large = random.ints(300, 0, characters.size())
+                    .mapToObj(characters::get)
+                    .collect(Collectors.joining());
+            byte[] body = ("a\n" + large).getBytes(UTF_8);
+
+            if (limit < 107) {
+                assertThatThrownBy(() -> decode("text/plain", null, true, body)).hasMessageContaining("Event 2 has");
+            } else {
+                List<String> entries = decode("text/plain", null, true, body);
+                assertThat(Entries.joined(entries.subList(1, entries.size()))).isEqualTo(large);
+            }
+        }
+    }
+
+    /** In the table, # is 1.2 MB of text, and ~ a line feed. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
+            application/json                   | [1,{"a":"#"}]       | {"a":"#"}
+            application/x-ndjson               | 1~{"a":~"#"}        | {"a":~"#"}
+            application/x-ndjson               | 1~{"cut":"#         | {"cut":"#
+            application/cloudevents-batch+json | [1,{"data":"#"}]    | {"data":"#"}
+            application/json | {"kind":"EventList","apiVersion":"audit.k8s.io/v1","items":[1,{"a":"#"}]} | {"a":"#"}
+            """)
+    void shouldCutNothingInAnyKindOfBatch(String type, String body, String event) {
+        keepsInvalid = true;
+
+        List<String> entries = decode(type, null, false, enlarged(body).getBytes(UTF_8));
+
+        assertThat(entries).hasSize(3).startsWith("1");
+        assertThat(Entries.joined(entries.subList(1, 3))).isEqualTo(enlarged(event));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
+            application/json             | {"a":"#"}    | false
+            application/json             | [{"a":"#"}]  | false
+            application/json             | {"cut":"#    | false
+            application/cloudevents+json | {"data":"#"} | false
+            text/plain                   | #~#          | false
+            application/json             | {"a":"#"}    | true
+            application/octet-stream     | #            | true
+            """)
+    void shouldRejectARequestWhoseOnlyEventIsOversized(String type, String body, boolean hasCloudEventHeaders) {
+        keepsInvalid = true;
+        if (hasCloudEventHeaders) {
+            cloudEvent("ce-id", "1");
+        }
+
+        assertRefused(type, enlarged(body).getBytes(UTF_8), "replicatedlog.max-message-bytes");
+    }
+
+    private static String enlarged(String text) {
+        return lines(text).replace("#", "x".repeat(1_200_000));
     }
 
     @Test
@@ -240,11 +302,10 @@ class EventFormatTest {
 
         assertThat(decode("application/json", null, false, "{\"a\": 1.10}\n{\"r\":nan}".getBytes(UTF_8)))
                 .containsExactly(start + "{\"a\": 1.10}}", start + "\"{\\\"r\\\":nan}\"}");
-        assertThat(decode("text/plain", null, false, "x".repeat(2 << 20).getBytes(UTF_8)))
-                .singleElement()
-                .asString()
-                .startsWith(start + "\"xx")
-                .endsWith(" bytes]");
+        String large = "x".repeat(bounds.maxMessageBytes()); // oversized only with its headers
+        List<String> entries = decode("text/plain", null, true, ("a\n" + large).getBytes(UTF_8));
+        assertThat(Entries.joined(entries.subList(1, entries.size()))).isEqualTo(start + '"' + large + "\"}");
+        assertRefused("text/plain", large.getBytes(UTF_8), "Event 1 has");
     }
 
     @ParameterizedTest
@@ -356,7 +417,7 @@ class EventFormatTest {
         id = EventFormat.of(new MediaType(names[0], names[1], charset), splitsLines, headers)
                 .decode(body, events, any -> {});
         invalid = events.invalid();
-        appends = Entries.asForwarded(bodies.finish());
+        appends = Entries.asForwarded(events.finish());
         return Entries.of(appends);
     }
 }

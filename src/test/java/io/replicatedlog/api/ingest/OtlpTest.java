@@ -70,7 +70,7 @@ class OtlpTest {
     }
 
     @Test
-    void shouldRejectOrShortenAnOversizedRecordAlone() throws IOException {
+    void shouldRejectAnOversizedRecordAloneOrStoreItInPieces() throws IOException {
         byte[] body = body(OtlpEncoding.PROTOBUF, request("", record("a"), record("x".repeat(1_100_000)), record("b")));
 
         assertThat(entries(OtlpEncoding.PROTOBUF, body, false)).containsExactly("{\"body\":\"a\"}", "{\"body\":\"b\"}");
@@ -79,13 +79,21 @@ class OtlpTest {
                 .asString(UTF_8)
                 .startsWith("{\"partialSuccess\":{\"rejectedLogRecords\":\"1\",\"errorMessage\":\"");
 
-        assertThat(entries(OtlpEncoding.PROTOBUF, body, true))
-                .hasSize(3)
-                .element(1)
-                .asString()
-                .endsWith("xx [shortened from 1100011 bytes]");
+        List<String> entries = entries(OtlpEncoding.PROTOBUF, body, true);
+        assertThat(entries).hasSize(4);
+        assertThat(Entries.joined(entries.subList(1, 3))).isEqualTo("{\"body\":\"" + "x".repeat(1_100_000) + "\"}");
         assertThat(answer().getPartialSuccess().getRejectedLogRecords()).isZero();
-        assertThat(answer().getPartialSuccess().getErrorMessage()).contains("shortened");
+        assertThat(answer().getPartialSuccess().getErrorMessage()).contains("stored in pieces");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JSON, true", "JSON, false", "PROTOBUF, true", "PROTOBUF, false"})
+    void shouldRejectARequestWhoseOnlyRecordIsOversized(OtlpEncoding encoding, boolean keepsInvalid) {
+        byte[] body = body(encoding, request("", record("x".repeat(1_100_000))));
+
+        assertThatThrownBy(() -> entries(encoding, body, keepsInvalid))
+                .isInstanceOf(BadRequestProblem.class)
+                .hasMessageContaining("Event 1 has 1100011 bytes");
     }
 
     @Test
@@ -258,6 +266,6 @@ class OtlpTest {
         EventParts appends = new EventParts(Entries.bounds(Map.of()), Entries.FRAME_BYTES, any -> {});
         events = new Events(appends, keepsInvalid, Optional.empty(), any -> {});
         encoding.decode(body, events, any -> {});
-        return Entries.of(Entries.asForwarded(appends.finish()));
+        return Entries.of(Entries.asForwarded(events.finish()));
     }
 }

@@ -68,7 +68,7 @@ class DocumentsIT {
         "compliance/archives, 2",
         "compliance/audit-trail, 5",
         "operate/backup, 2",
-        "develop/ingest, 3",
+        "develop/ingest, 4",
         "concepts/overview, 1",
         "develop/consumers, 3",
         "develop/event-sourcing, 5",

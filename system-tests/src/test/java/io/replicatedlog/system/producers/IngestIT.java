@@ -13,9 +13,11 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.RawHttp;
 import io.replicatedlog.system.fixture.SharedCluster;
+import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -126,13 +129,33 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
         assertRefused(send(node, "kept?invalid=yes", body, "Content-Type", JSON), "keep");
         Answer answer = send(node, "kept", body, "Content-Type", JSON);
 
-        assertThat(answer.body()).contains("\"count\":4,", "\"keptAsText\":1,\"shortened\":1}");
+        assertThat(answer.body()).contains("\"count\":5,", "\"keptAsText\":1,\"shortened\":1}");
         assertThat(answer.contentType()).isEqualTo(JSON);
         assertThat(answer.headers()).containsKey("log-id");
-        assertThat(primary.messages("kept"))
-                .extracting(message -> message.replaceFirst("x++", "x"))
-                .containsExactly("{\"a\":1}", "{\"ratio\":nan}", "\"x [shortened from 1100002 bytes]", "{\"b\":2}");
+        List<String> entries = primary.messages("kept");
+        assertThat(entries)
+                .hasSize(5)
+                .startsWith("{\"a\":1}", "{\"ratio\":nan}")
+                .endsWith("{\"b\":2}");
+        assertThat(entries.subList(2, 4).stream()
+                        .map(piece -> Json.createReader(new StringReader(piece))
+                                .readObject()
+                                .getString("text"))
+                        .collect(Collectors.joining()))
+                .isEqualTo('"' + "x".repeat(1_100_000) + '"');
         assertThat(invalidEvents(node)).containsExactly(before.get(0) + 1, before.get(1) + 1);
+    }
+
+    @Test
+    void shouldRejectAWebhookThatIsTooLarge() {
+        String large = "x".repeat(1_200_000);
+        String record = "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[{\"eventName\":\"" + large + "\"}]}]}]}";
+        LogClient node = cluster.secondary(1).client();
+
+        assertRefused(node.post("/api/v1/ingest/large", "{\"diff\":\"" + large + "\"}"), "max-message-bytes");
+        assertThat(node.post("/api/v1/ingest/large/v1/logs", record).status()).isEqualTo(413);
+
+        assertThat(primary.messages("large")).isEmpty();
     }
 
     private static List<Double> invalidEvents(LibertyNode node) {
