@@ -97,11 +97,16 @@ public sealed interface AppendResult {
             return answer.toBody().bytes();
         }
 
+        int status() {
+            return answer.satisfied() == null ? 200 : 202;
+        }
+
         @Override
         public Response response() {
-            Response.ResponseBuilder response = answer.satisfied() == null
-                    ? Response.ok()
-                    : Response.accepted().location(URI.create(answer.location()));
+            Response.ResponseBuilder response = Response.status(status());
+            if (answer.satisfied() != null) {
+                response.location(URI.create(answer.location()));
+            }
             return response.type(MediaType.APPLICATION_JSON_TYPE)
                     .header(LogIds.HEADER, logId)
                     .entity(answer.toBody())

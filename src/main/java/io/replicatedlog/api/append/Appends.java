@@ -129,15 +129,17 @@ public class Appends {
             decoded = CompletableFuture.failedFuture(e);
         }
         return decoded.thenCompose(this::submit).handle((result, failure) -> {
-            Response response = failure == null ? result.response() : ProblemMapper.answer(failure);
-            // The node that the client called counts the request.
-            return sender.isForwarded() ? response : meters.answered(response);
+            if (failure == null) {
+                return result.response();
+            }
+            Response rejection = ProblemMapper.answer(failure);
+            return sender.isForwarded() ? rejection : meters.answered(rejection);
         });
     }
 
     /**
      * Stores the appends if this node is the primary, and forwards them otherwise. If a fail-over spoils that attempt, the
-     * node that the client has called tries again, unless that could store an append twice.
+     * node that the client has called tries again, unless that could store an append twice. That node also counts the appends.
      *
      * @return never completes exceptionally
      */
@@ -145,9 +147,15 @@ public class Appends {
         long committedBefore = node.storage().committed().get();
         boolean wasPrimary = node.primaryLog().currentEpoch().isPresent();
         CompletionStage<AppendResult> attempt = storeOrForward(submission);
-        return submission.sender().isForwarded()
-                ? attempt
-                : held.repeatAfterFailOver(attempt, submission, committedBefore, wasPrimary);
+        if (submission.sender().isForwarded()) {
+            return attempt;
+        }
+        int appends = submission.items().size();
+        return held.repeatAfterFailOver(attempt, submission, committedBefore, wasPrimary)
+                .thenApply(result -> {
+                    meters.count(result, appends);
+                    return result;
+                });
     }
 
     private CompletionStage<AppendResult> storeOrForward(Submission submission) {

@@ -4,11 +4,14 @@ import static io.replicatedlog.metrics.ReplicationMeters.described;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.time.OnceAMinute;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
@@ -22,6 +25,7 @@ import jakarta.ws.rs.ext.Provider;
 import java.lang.annotation.Annotation;
 import java.util.Optional;
 import java.util.logging.Logger;
+import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
@@ -45,6 +49,17 @@ public class IngestRefusals implements ContainerResponseFilter {
     private MetricRegistry registry;
 
     private final OnceAMinute<String> logged = new OnceAMinute<>();
+
+    /** Prometheus sees no increase in the first value of a series, so each begins at 0. */
+    void start(@Observes Startup startup) {
+        for (ProblemType type : ProblemType.values()) {
+            counter(type.uri().replace(WireJson.PROBLEM, ""));
+        }
+    }
+
+    private Counter counter(String problem) {
+        return registry.counter(REFUSED, new Tag("problem", problem));
+    }
 
     @Override
     public void filter(ContainerRequestContext request, ContainerResponseContext response) {
@@ -71,7 +86,7 @@ public class IngestRefusals implements ContainerResponseFilter {
             problem = answerAsOtlp(request, response, problem);
         }
         String type = problem.getString("type", "other").replace(WireJson.PROBLEM, "");
-        registry.counter(REFUSED, new Tag("problem", type)).inc();
+        counter(type).inc();
         if (logged.isDue(type)) {
             String what = request.getUriInfo().getPath() + " with " + status + " " + type + ": "
                     + problem.getString("detail", "");

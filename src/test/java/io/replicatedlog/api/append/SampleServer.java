@@ -38,6 +38,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,9 +51,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.metrics.Counter;
+import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
+import org.eclipse.microprofile.metrics.Tag;
 import org.eclipse.microprofile.metrics.Timer;
 
 /**
@@ -64,6 +68,9 @@ public final class SampleServer {
     final NodeConfig config;
     public final ReplicatedLogNode node;
     public final SampleBeans beans = new SampleBeans();
+
+    /** The values of the counters, by their name and their labels. */
+    final Map<String, Long> counters = new HashMap<>();
 
     Revocations revocations = Revocations.NONE;
 
@@ -110,7 +117,7 @@ public final class SampleServer {
                 .with(HttpHeaders.class, headers)
                 .with(UriInfo.class, uri)
                 .with(Optional.class, Optional.empty())
-                .with(MetricRegistry.class, stub(MetricRegistry.class, (method, name) -> metric(method)))
+                .with(MetricRegistry.class, registry())
                 .with(Forwarder.class, cluster.forwarder)
                 .with(ClientAccess.class, new ClientAccess() {
                     @Override
@@ -216,9 +223,23 @@ public final class SampleServer {
         return values == null ? null : String.join(",", values);
     }
 
-    private static Object metric(String kind) {
-        return "timer".equals(kind)
-                ? stub(Timer.class, (method, value) -> null)
-                : stub(Counter.class, (method, value) -> null);
+    private MetricRegistry registry() {
+        return (MetricRegistry) Proxy.newProxyInstance(
+                Thread.currentThread().getContextClassLoader(),
+                new Class<?>[] {MetricRegistry.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "timer" -> stub(Timer.class, (update, value) -> null);
+                    case "counter" ->
+                        counter((Metadata) arguments[0], arguments.length > 1 ? (Tag[]) arguments[1] : new Tag[0]);
+                    default -> null;
+                });
+    }
+
+    private Counter counter(Metadata metric, Tag... labels) {
+        String series = Stream.of(labels)
+                .map(label -> " " + label.getTagValue())
+                .collect(Collectors.joining("", metric.getName(), ""));
+        counters.putIfAbsent(series, 0L);
+        return stub(Counter.class, (inc, by) -> counters.merge(series, by instanceof Long more ? more : 1L, Long::sum));
     }
 }
