@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import { ErasedError } from './errors.js';
+import { valueOf } from './values.js';
 
 /** An entry as a node sends it. */
 export interface Stored {
@@ -48,14 +49,9 @@ export class Entry<T = unknown> {
     return this.#message;
   }
 
-  /** The value of a message that is JSON; otherwise its text. */
+  /** The value of a message that is JSON; otherwise its text. An integer beyond `Number.MAX_SAFE_INTEGER` is a `BigInt`. */
   get data(): T {
-    const { message } = this;
-    try {
-      return JSON.parse(message) as T;
-    } catch {
-      return message as T;
-    }
+    return valueOf(this.message) as T;
   }
 
   /** The same for each delivery of this entry, and for no other entry. */

@@ -1,10 +1,17 @@
-// Turns the values of an application into messages.
+// Turns the values of an application into messages, and back.
+
+/** The types of TypeScript lack these two features. */
+const exactJson = JSON as unknown as {
+  rawJSON(text: string): unknown;
+  parse(text: string, reviver: (name: string, value: unknown, context: { source?: string }) => unknown): unknown;
+};
 
 /** Unlike `instanceof`, this also works for the values of another realm, such as those of Jest. */
 const kindOf = (value: unknown) => Object.prototype.toString.call(value).slice('[object '.length, -1);
 
-/** JSON would silently turn these values into `null` or `{}`. */
-function refuseLoss(this: Record<string, unknown>, name: string, value: unknown): unknown {
+/** Writes a `BigInt` as its digits, and rejects what JSON would silently turn into `null` or `{}`. */
+function withoutLoss(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return exactJson.rawJSON(String(value));
   const given = this[name]; // before its toJSON
   if (typeof given !== 'number' && typeof given !== 'object') return value;
   if ((typeof given === 'number' || kindOf(given) === 'Date') && !Number.isFinite(Number(given))) {
@@ -26,9 +33,21 @@ export function membersOf<T>(given: Readonly<Record<string, T>>, name: string, e
 }
 
 export function textOf(value: unknown): string {
-  const text = typeof value === 'string' ? value : (JSON.stringify(value, refuseLoss) as string | undefined);
+  const text = typeof value === 'string' ? value : (JSON.stringify(value, withoutLoss) as string | undefined);
   if (text === undefined) throw new TypeError(`A value of the type ${typeof value} cannot be stored as JSON`);
   const half = text.search(/\p{Surrogate}/u);
   if (half >= 0) throw new TypeError(`A text has half of a surrogate pair, as of a cut emoji, at index ${half}`);
   return text;
+}
+
+/** The value of a message that is JSON; otherwise its text. An integer that is not safe as a `number` becomes a `BigInt`. */
+export function valueOf(message: string): unknown {
+  let value: unknown;
+  try {
+    value = JSON.parse(message);
+  } catch {
+    return message;
+  }
+  if (!/\d{16}/.test(message)) return value; // a reviver is slow, and shorter integers are safe
+  return exactJson.parse(message, (_name, parsed, { source = '' }) => (!Number.isSafeInteger(parsed) && /^-?\d+$/.test(source) ? BigInt(source) : parsed));
 }

@@ -36,6 +36,17 @@ test('values come back', async () => {
   assert.deepEqual(await data(log.read('a')), values);
 });
 
+test('a large integer keeps its digits when it is read and written back', async () => {
+  const messages = ['{"id":9007199254740993,"more":[-9007199254740993,9007199254740991,0.30000000000000004,"9007199254740993"]}', '9007199254740993'];
+  await log.appendAll({ a: messages });
+
+  const values = await data(log.read('a'));
+  await log.appendAll({ b: values });
+
+  assert.deepEqual(values, [{ id: 9007199254740993n, more: [-9007199254740993n, 9007199254740991, 0.1 + 0.2, '9007199254740993'] }, 9007199254740993n]);
+  assert.deepEqual(await Array.fromAsync(log.read('b'), (entry) => entry.message), messages);
+});
+
 test('a mistake stores nothing', async () => {
   await assert.rejects(log.append('a/b', 1), /Invalid name/);
   await assert.rejects(log.append(undefined, 1), /Invalid name/);

@@ -56,7 +56,7 @@ def stranger():
 
 
 def test_values_come_back(log):
-    values = [{"a": [1, None]}, "text", "", "NaN", 17, None]
+    values = [{"a": [1, None]}, "text", "", "NaN", 17, 2**53 + 1, None]
     log.append_all({"a": values})
 
     assert [entry.data for entry in log.read("a")] == values
