@@ -3,10 +3,10 @@ package io.replicatedlog.search;
 /**
  * One value in a table of entries.
  *
- * @param isNumber true if the message has the value as a number of JSON. Any other text may only look like a number
+ * @param isTyped true if the message has the value as a number or a boolean of JSON. Any other text may only look like one
  * @param length of the whole value, which may have more characters than any table shows
  */
-public record Cell(String text, boolean isNumber, long length) {
+public record Cell(String text, boolean isTyped, long length) {
 
     static Cell of(String text) {
         return new Cell(text, false, text.length());

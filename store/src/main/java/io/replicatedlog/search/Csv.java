@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Writes rows of CSV (RFC 4180) in which a spreadsheet program runs no formula of a sender, changes no id, and can sum amounts. */
+/** Writes rows of CSV (RFC 4180) in which a spreadsheet program runs no formula of a sender, changes no string, and can sum amounts. */
 public enum Csv {
     /** For programs that write 12.50. */
     DECIMAL_POINT(",", '.'),
@@ -20,31 +20,19 @@ public enum Csv {
     /** Excel moves what is beyond 32,767 characters into further cells, which could begin with a formula. */
     static final int MAX_CELL_CHARS = 32_000;
 
-    /** A spreadsheet shows more digits before the point with an exponent, and rounds after 15 digits in all. */
-    private static final String SHORT_NUMBER = "(?=.{1,16}$)(0|[1-9][0-9]{0,10})(\\.[0-9]+)?";
-
-    /** With more digits before the point, a text may be an id from a clock, such as 1700000000.123456. */
-    private static final String LONG_FRACTION = "(0|[1-9][0-9]{0,8})\\.[0-9]{1,80}";
+    /** A spreadsheet shows more digits with an exponent. */
+    private static final Pattern SHORT_INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,10}");
 
     /** The numbers of a spreadsheet end at 1e308. */
     private static final String EXPONENT = "[0-2]?[0-9]{1,2}";
-
-    /** As programs print it. Without the sign, a text may be an id in hex, such as 1e5. */
-    private static final String SCIENTIFIC = "[1-9](\\.[0-9]{1,80})?[eE][-+]" + EXPONENT;
-
-    /** A number, whatever its type in the message. */
-    private static final Pattern NUMBER =
-            Pattern.compile("-?(" + String.join("|", SHORT_NUMBER, LONG_FRACTION, SCIENTIFIC) + ")");
 
     /** A number of JSON with a fraction or an exponent is no id, so a sum matters more than its last digits. */
     private static final Pattern QUANTITY =
             Pattern.compile("(?=.{1,16}[.eE])-?[0-9]{1,15}(\\.[0-9]{1,80})?([eE][-+]?" + EXPONENT + ")?");
 
     /** A spreadsheet reads these as what they are. */
-    private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}( [0-9]{2}:[0-9]{2}:[0-9]{2})?");
-
-    /** Such as 007, 1e5, 1-2 or +49 30 1234, which would become another number or a date. It has no quote, so it is safe in a formula. */
-    private static final Pattern LIKE_A_NUMBER = Pattern.compile("(?=.{0,249}[0-9])[-+0-9 .,:/()%eE\\p{Sc}]{1,250}");
+    private static final Pattern DATE =
+            Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}( ([01][0-9]|2[0-3])(:[0-5][0-9]){2})?");
 
     private static final Pattern FORMULA = Pattern.compile("[\\s\\p{Z}\\p{Cf}]*+[-=+@\\uFF1D\\uFF0B\\uFF0D\\uFF20]");
 
@@ -66,18 +54,22 @@ public enum Csv {
 
     private String cell(Cell cell) {
         String text = cell.text();
-        if (text.isEmpty() || DATE.matcher(text).matches()) {
+        if (text.isEmpty()
+                || DATE.matcher(text).matches()
+                || SHORT_INTEGER.matcher(text).matches()) {
             return text;
         }
-        if (NUMBER.matcher(text).matches()
-                || cell.isNumber() && QUANTITY.matcher(text).matches()) {
+        // No string with a fraction becomes a number. If "12.51" did, a sum would silently leave out only the likes of
+        // "12.50".
+        if (cell.isTyped() && QUANTITY.matcher(text).matches()) {
             return text.replace('.', decimalSign);
         }
-        return '"' + asText(text, cell.length()).replace("\"", "\"\"") + '"';
+        return '"' + asText(cell).replace("\"", "\"\"") + '"';
     }
 
-    private static String asText(String text, long length) {
-        if (LIKE_A_NUMBER.matcher(text).matches()) {
+    private static String asText(Cell cell) {
+        String text = cell.text();
+        if (ConvertedTexts.isLikeANumber(text) || !cell.isTyped() && ConvertedTexts.isLikeABoolean(text)) {
             return "=\"" + text + '"';
         }
         String shown = HIDDEN.matcher(text.substring(0, Math.min(text.length(), MAX_CELL_CHARS + 1)))
@@ -85,7 +77,7 @@ public enum Csv {
                         Locale.ROOT, "\\\\u%04x", (int) hidden.group().charAt(0)));
         if (shown.length() > MAX_CELL_CHARS) {
             int end = Character.isLowSurrogate(shown.charAt(MAX_CELL_CHARS)) ? MAX_CELL_CHARS - 1 : MAX_CELL_CHARS;
-            shown = shown.substring(0, end) + " (cut; " + length + " characters in all)";
+            shown = shown.substring(0, end) + " (cut; " + cell.length() + " characters in all)";
         }
         return FORMULA.matcher(shown).lookingAt() ? "'" + shown : shown;
     }

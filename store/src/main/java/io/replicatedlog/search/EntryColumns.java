@@ -102,7 +102,7 @@ public record EntryColumns(List<String> fields, ZoneId zone) {
         private Cell cell() {
             return only == null
                     ? new Cell(text.toString(), false, length)
-                    : new Cell(only.text(), only.isNumber(), length);
+                    : new Cell(only.text(), !only.isString(), length);
         }
     }
 }

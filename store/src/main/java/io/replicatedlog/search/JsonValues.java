@@ -39,12 +39,21 @@ public final class JsonValues {
      * @param member the rest of the value's own path; empty if the value is at the wanted path
      * @param text of a string without its escapes; of a number as the message has it
      */
-    record Value(int wanted, String member, String text, boolean isNumber) {}
+    record Value(int wanted, String member, String text, JsonParser.Event type) {
+
+        boolean isNumber() {
+            return type == JsonParser.Event.VALUE_NUMBER;
+        }
+
+        boolean isString() {
+            return type == JsonParser.Event.VALUE_STRING;
+        }
+    }
 
     @FunctionalInterface
     interface Visitor {
         /** @param path has a dot behind each name. Like the text, it is valid only during the call */
-        void visit(StringBuilder path, boolean isNumber, Supplier<String> text);
+        void visit(StringBuilder path, JsonParser.Event type, Supplier<String> text);
     }
 
     /** Returns whether a text can be a path. One that looks like another syntax is none, because it would find nothing. */
@@ -70,7 +79,7 @@ public final class JsonValues {
      * @return whether the message {@link #isJson}; if not, the values do not count
      */
     static boolean find(List<String> paths, String message, Consumer<Value> found) {
-        return each(message, (path, isNumber, text) -> add(paths, path, isNumber, text, found));
+        return each(message, (path, type, text) -> add(paths, path, type, text, found));
     }
 
     /** As {@link #find}, for all values. */
@@ -99,7 +108,7 @@ public final class JsonValues {
                     path.append(Accents.composed(parser.getString())).append('.');
                 }
                 case VALUE_STRING, VALUE_NUMBER, VALUE_TRUE, VALUE_FALSE ->
-                    visitor.visit(path, event == JsonParser.Event.VALUE_NUMBER, () -> text(parser, event));
+                    visitor.visit(path, event, () -> text(parser, event));
                 case VALUE_NULL -> {}
             }
             if (enclosing.size() > MAX_DEPTH) {
@@ -110,7 +119,11 @@ public final class JsonValues {
     }
 
     private static void add(
-            List<String> paths, StringBuilder path, boolean isNumber, Supplier<String> value, Consumer<Value> found) {
+            List<String> paths,
+            StringBuilder path,
+            JsonParser.Event type,
+            Supplier<String> value,
+            Consumer<Value> found) {
         String text = null; // shared by all paths that have the value
         for (int i = 0; i < paths.size(); i++) {
             int length = paths.get(i).length();
@@ -120,7 +133,7 @@ public final class JsonValues {
                 // Only the beginning of a long name, or each value of an array would copy all of it.
                 int end = Math.min(path.length() - 1, length + MAX_MEMBER_CHARS);
                 text = text == null ? value.get() : text;
-                found.accept(new Value(i, end > length ? path.substring(length + 1, end) : "", text, isNumber));
+                found.accept(new Value(i, end > length ? path.substring(length + 1, end) : "", text, type));
             }
         }
     }

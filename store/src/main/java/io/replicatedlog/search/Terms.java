@@ -81,7 +81,7 @@ public final class Terms {
     /** @return false if some values were left out */
     private static boolean values(String message, IntConsumer terms) {
         int[] room = {MAX_VALUES};
-        JsonValues.each(message, (path, isNumber, text) -> {
+        JsonValues.each(message, (path, type, text) -> {
             room[0] = path.length() > MAX_PATH_CHARS ? -1 : room[0] - 1;
             if (room[0] >= 0) {
                 int end = path.length();

@@ -17,17 +17,29 @@ class CsvTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Zoë                  | "Zoë"
             a "b", c; d          | "a ""b"", c; d"
-            -12.50               | -12.50
+            1.10                 | "=""1.10""\"
+            -12.51               | "=""-12.51""\"
+            -12                  | -12
+            -0                   | "=""-0""\"
             99999999999          | 99999999999
             100000000000         | "=""100000000000""\"
-            59.699999999999996   | 59.699999999999996
-            -1e-05               | -1e-05
+            59.699999999999996   | "=""59.699999999999996""\"
+            -1e-05               | "=""-1e-05""\"
             1e5                  | "=""1e5""\"
             1700000000.123456    | "=""1700000000.123456""\"
             007                  | "=""007""\"
             +49 30 1234          | "=""+49 30 1234""\"
             $5                   | "=""$5""\"
             2026-11-03           | 2026-11-03
+            2026-11-03 25:00:00  | "=""2026-11-03 25:00:00""\"
+            Mon Mar 2 2026       | "=""Mon Mar 2 2026""\"
+            1. März              | "=""1. März""\"
+            SEPT2                | "=""SEPT2""\"
+            5 pm                 | "=""5 pm""\"
+            true                 | "=""true""\"
+            order-17             | "order-17"
+            May                  | "May"
+            Mar 1"&A1&"          | "Mar 1""&A1&""\"
             =1+1                 | "'=1+1"
             ` @SUM(A1)`          | "' @SUM(A1)"
             -2+cmd               | "'-2+cmd"
@@ -40,8 +52,8 @@ class CsvTest {
 
     @Test
     void shouldUseSemicolonsWithADecimalComma() {
-        assertThat(Csv.DECIMAL_COMMA.row(cells("12.50", "", "1,5", "a\nb")))
-                .isEqualTo("12,50;;\"=\"\"1,5\"\"\";\"a\nb\"");
+        assertThat(Csv.DECIMAL_COMMA.row(cells("12", "", "1,5", "a\nb"))).isEqualTo("12;;\"=\"\"1,5\"\"\";\"a\nb\"");
+        assertThat(Csv.DECIMAL_COMMA.row(List.of(new Cell("12.50", true, 5)))).isEqualTo("12,50");
     }
 
     @Test
@@ -88,6 +100,10 @@ class CsvTest {
 
     @ParameterizedTest
     @CsvSource({
+        "1.10, true",
+        "\"1.10\", false",
+        "-1e-05, true",
+        "1700000000.123456, true",
         "1e5, true",
         "-1.25E7, true",
         "1e+21, true",
@@ -104,6 +120,14 @@ class CsvTest {
 
         assertThat(Csv.DECIMAL_POINT.row(new EntryColumns(List.of("n"), ZoneId.of("UTC")).cells(entry)))
                 .endsWith(isNumber ? "," + text : ",\"=\"\"" + text + "\"\"\"");
+    }
+
+    @Test
+    void shouldKeepABooleanOfJsonABoolean() {
+        Entry entry = new Entry(4, 1, 0, 0, "", "", -1, "{\"a\":true,\"b\":\"true\"}", Entry.Kind.MESSAGE, "");
+
+        assertThat(Csv.DECIMAL_POINT.row(new EntryColumns(List.of("a", "b"), ZoneId.of("UTC")).cells(entry)))
+                .endsWith(",\"true\",\"=\"\"true\"\"\"");
     }
 
     private static List<Cell> cells(String... texts) {

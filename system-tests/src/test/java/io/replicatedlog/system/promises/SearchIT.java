@@ -303,8 +303,9 @@ class SearchIT {
     @ValueSource(booleans = {false, true})
     void shouldGiveASpreadsheetProgramTextAsTextAndNumbersAsNumbers(boolean isGerman) throws IOException {
         append("order-1", """
-                {"name":"Zoë; \\"Z\\",\\n2","sum":"=1+1","amount":-12.50,"iban":12345678901234567890,"zip":"01067","phone":"+49 30 1"}""");
-        String fields = "name,sum,amount,iban,zip,phone";
+                {"name":"Zoë; \\"Z\\",\\n2","sum":"=1+1","amount":-12.50,"iban":12345678901234567890,"zip":"01067","phone":"+49 30 1",\
+                "version":"1.10","day":"Mar 1","tag":"1. März","hour":"5 pm","word":"true"}""");
+        String fields = "name,sum,amount,iban,zip,phone,version,day,tag,hour,word";
 
         Path file = Files.writeString(
                 folder.resolve("export.csv"), read("--csv --fields " + fields + (isGerman ? " --decimal-comma" : "")));
@@ -327,14 +328,18 @@ class SearchIT {
                         "float:-12.5",
                         "string:12345678901234567890",
                         "string:01067",
-                        "string:+49 30 1");
+                        "string:+49 30 1",
+                        "string:1.10",
+                        "string:Mar 1",
+                        "string:1. März",
+                        "string:5 pm",
+                        "string:true");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLetASpreadsheetProgramSumComputedAmounts(boolean isGerman) throws IOException {
-        for (String amount :
-                List.of("10", "59.699999999999996", "1e-05", "-1.25E2", "1e3", "\"0.30000000000000004\"")) {
+        for (String amount : List.of("10", "59.699999999999996", "1e-05", "-1.25E2", "1e3", "0.30000000000000004")) {
             append("order-1", "{\"name\":\"Jose\u0301\",\"rate\":12.50,\"amount\":" + amount + "}");
         }
         append("order-1", "{\"name\":\"José\",\"rate\":12.51,\"amount\":7}");
