@@ -12,6 +12,7 @@ import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.WriteConcern;
+import io.replicatedlog.syntax.StreamName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -65,7 +66,8 @@ final class AppendLines implements Callable<Integer> {
 
     @Option(
             names = "--json",
-            description = "Import the output of read --json. Each entry keeps its stream, unless STREAM is given.")
+            description = "Import the output of read --json. Each entry keeps its stream, unless STREAM is given."
+                    + " The positions and dead letters of consumers are left out.")
     boolean isJson;
 
     AppendLines(Shell shell) {
@@ -86,7 +88,7 @@ final class AppendLines implements Callable<Integer> {
                 .maxUnderWay(MAX_MESSAGES_UNDER_WAY, MAX_BYTES_UNDER_WAY)
                 .endAfterFailure()
                 .build()) {
-            Function<String, CompletableFuture<?>> target = target(log);
+            Function<ExportedEntry, CompletableFuture<?>> target = target(log);
             shell.ending().onSignal(STOP_LIMIT.plus(ABORT_LIMIT), () -> stop(log, receipts));
             // In a thread of its own, so that a failure ends the command while the input is silent.
             CompletableFuture.runAsync(() -> send(log, target, receipts), AppendLines::startDaemon)
@@ -115,15 +117,13 @@ final class AppendLines implements Callable<Integer> {
         }
     }
 
-    private Function<String, CompletableFuture<?>> target(LogClient log) {
+    private Function<ExportedEntry, CompletableFuture<?>> target(LogClient log) {
         try {
             AppendOptions options = w == null ? new AppendOptions() : new AppendOptions().w(new WriteConcern(w));
             LogStream named = stream == null ? null : log.stream(stream);
-            return line -> {
-                ExportedEntry entry = isJson ? ExportedEntry.parse(line) : null;
-                String message = entry == null ? line : entry.message();
-                LogStream target =
-                        named != null || entry == null || entry.stream().isEmpty() ? named : log.stream(entry.stream());
+            return entry -> {
+                String message = entry.message();
+                LogStream target = named != null || entry.stream().isEmpty() ? named : log.stream(entry.stream());
                 return (target == null ? log.append(message, options) : target.append(message, options))
                         .toCompletableFuture();
             };
@@ -132,9 +132,10 @@ final class AppendLines implements Callable<Integer> {
         }
     }
 
-    private void send(LogClient log, Function<String, CompletableFuture<?>> target, Receipts receipts) {
+    private void send(LogClient log, Function<ExportedEntry, CompletableFuture<?>> target, Receipts receipts) {
         InputLines input = new InputLines(shell.in(), isJson ? ExportedEntry.maxLineBytes(maxLineBytes) : maxLineBytes);
         InputNotes notes = new InputNotes(shell::note);
+        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
         try {
             for (String line = input.next(); line != null; line = input.next()) {
                 if (!input.hasLineEnd() && stopped.await(SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS)) {
@@ -151,7 +152,15 @@ final class AppendLines implements Callable<Integer> {
                     notes.check(line);
                 }
                 try {
-                    target.apply(line).whenComplete((appended, failure) -> receipts.answered(number, failure));
+                    ExportedEntry entry = isJson ? ExportedEntry.parse(line) : new ExportedEntry("", line);
+                    if (stream == null && StreamName.isOfConsumer(entry.stream())) {
+                        notes.consumerLeftOut();
+                        // It shares the outcome of the line before, or a resumed import could begin behind that line.
+                        last.whenComplete((appended, failure) -> receipts.leftOut(number, failure));
+                    } else {
+                        last = target.apply(entry);
+                        last.whenComplete((appended, failure) -> receipts.answered(number, failure));
+                    }
                 } catch (RuntimeException | OutOfMemoryError e) {
                     receipts.answered(number, e);
                 }

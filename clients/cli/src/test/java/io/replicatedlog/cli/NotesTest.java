@@ -7,6 +7,7 @@ import io.replicatedlog.cli.Sandbox.Result;
 import io.replicatedlog.cli.entries.ExportedEntry;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +72,33 @@ class NotesTest {
     void shouldNameTheFormOfARefusedInput(String command) {
         assertThat(run(1, command, "{}\r{}\r{}\r{}").err()).contains("carriage return");
         assertThat(run(1, command, "\uFEFF[{},{},{}]").err()).contains("JSON array");
+    }
+
+    @Test
+    void shouldImportNothingOfConsumersAndSayThatOnce() {
+        assertThat(run(0, "append --json", export("a", "consumer:c", "failed:c", "consumers", "consumer:c"))
+                        .err())
+                .contains("Leaving out the positions", "from line 2 on")
+                .hasLineCount(1);
+        assertThat(box.node.appended()).map(ExportedEntry::stream).containsExactly("a", "consumers");
+    }
+
+    @Test
+    void shouldCountALineThatIsLeftOutOnlyIfTheLinesBeforeItAreStored() {
+        try (StubNode full = new StubNode()) {
+            box.url = full.on("/append", 403, "{'detail':'refused','appended':'no'}")
+                    .url();
+
+            assertThat(run(1, "append --json", export("consumer:c", "a", "consumer:c"))
+                            .err())
+                    .contains("Line 2 failed", "0 lines were stored and 1 left out");
+        }
+    }
+
+    private static String export(String... streams) {
+        return Stream.of(streams)
+                .map("{\"stream\":\"%s\",\"message\":\"m\"}\n"::formatted)
+                .collect(Collectors.joining());
     }
 
     @ParameterizedTest

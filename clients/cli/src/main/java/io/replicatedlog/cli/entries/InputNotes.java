@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * Notices input that does not have one event on each line, so that a filter would miss events. Only the first such line gets a note,
- * because the later ones mostly have the same cause. Not thread-safe.
+ * because the later ones mostly have the same cause. The same goes for lines that an import leaves out. Not thread-safe.
  */
 public final class InputNotes {
 
@@ -16,6 +16,7 @@ public final class InputNotes {
     private final Consumer<String> notes;
     private long number;
     private boolean hasNoted;
+    private boolean hasLeftOut;
 
     public InputNotes(Consumer<String> notes) {
         this.notes = notes;
@@ -43,6 +44,16 @@ public final class InputNotes {
         } else if (text.indexOf('\r') >= 0) {
             note("has a carriage return (CR) inside, which ends no entry."
                     + " If the lines of the input end with CR, pipe it through: tr '\\r' '\\n'");
+        }
+    }
+
+    /** The last line is of a consumer's own stream, and is not imported. */
+    public void consumerLeftOut() {
+        if (!hasLeftOut) {
+            hasLeftOut = true;
+            notes.accept("Leaving out the positions and dead letters of consumers, from line " + number
+                    + " on, because they refer to the offsets of the old log. A new consumer begins with the oldest entry;"
+                    + " to choose another, run consumers rewind");
         }
     }
 

@@ -10,7 +10,11 @@ public final class Receipts {
 
     private long sent;
     private long answered;
-    private long stored;
+
+    /** The lines that are stored or left out. */
+    private long done;
+
+    private long leftOut;
     private boolean hasInputEnded;
     private Throwable inputFailure;
 
@@ -29,7 +33,7 @@ public final class Receipts {
     public synchronized void answered(long line, Throwable cause) {
         answered++;
         if (cause == null) {
-            stored++;
+            done++;
         } else {
             if (line < failedLine) {
                 failedLine = line;
@@ -42,6 +46,12 @@ public final class Receipts {
         if (isComplete()) {
             notifyAll();
         }
+    }
+
+    /** @param cause the failure of the last line that was sent before this one; {@code null} for none */
+    public synchronized void leftOut(long line, Throwable cause) {
+        leftOut += cause == null ? 1 : 0;
+        answered(line, cause);
     }
 
     /** @param cause {@code null} at the regular end */
@@ -76,13 +86,14 @@ public final class Receipts {
     /** The state for a command that ends now. The log stores lines in order, so the stored ones are the first ones. */
     public synchronized String progress() {
         long lastUnknown = answered < sent ? sent : lastUnknownLine;
-        return count(lastUnknown) + "; line " + (Math.max(stored, lastUnknown) + 1)
-                + " is the first that is not stored";
+        return count(lastUnknown) + "; line " + (Math.max(done, lastUnknown) + 1) + " is the first that is not stored";
     }
 
     private String count(long lastUnknown) {
+        long stored = done - leftOut;
         return stored
                 + (stored == 1 ? " line was stored" : " lines were stored")
+                + (leftOut == 0 ? "" : " and " + leftOut + " left out")
                 + (lastUnknown == 0 ? "" : ", and the lines up to number " + lastUnknown + " may be");
     }
 
