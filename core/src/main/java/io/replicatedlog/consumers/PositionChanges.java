@@ -16,6 +16,7 @@ import static io.replicatedlog.consumers.ConsumerPosition.STREAMS;
 import static io.replicatedlog.consumers.ConsumerPosition.WAITING;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.time.Clock;
@@ -333,6 +334,30 @@ public final class PositionChanges {
                 .with(GENERATION, nextGeneration(old))
                 .without(DELETED, ATTEMPTS, WAITING, "takeOvers", "inARow", FAILING, ASIDE);
         return new Change(Optional.empty(), Optional.of(moved), expected, old.filter(ConsumerPosition::isUsable), 0);
+    }
+
+    /** The target of a {@link #rewind} to the start. */
+    public long start(boolean isForced) {
+        return replayable(log.start(), isForced);
+    }
+
+    /** The target of a {@link #rewind} to a time, in milliseconds since 1970. */
+    public long since(long timeMs, long committed, boolean isForced) {
+        return replayable(
+                new TimeRange(timeMs, Long.MAX_VALUE).from(log.shown().log(), log.start(), committed), isForced);
+    }
+
+    /**
+     * A table that is rebuilt from a trimmed log lacks its older rows. The log forgets a stream that it has trimmed wholly, so it cannot
+     * tell whether this consumer's streams are affected.
+     */
+    private long replayable(long offset, boolean isForced) {
+        long start = log.start();
+        if (start > 0 && offset <= start && !isForced) {
+            throw refusal("cannot replay the entries before offset " + start + ", because the log has trimmed them."
+                    + " To replay only the rest, add --force (\"force\":true), or rewind to offset " + start);
+        }
+        return offset;
     }
 
     /**

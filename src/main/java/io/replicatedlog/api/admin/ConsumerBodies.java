@@ -33,6 +33,7 @@ final class ConsumerBodies {
     private static final String STREAMS = "streams";
     private static final String RESTORE = "restore";
     private static final String DRY_RUN = "dryRun";
+    private static final String FORCE = "force";
 
     private ConsumerBodies() {}
 
@@ -49,9 +50,15 @@ final class ConsumerBodies {
      *
      * @param to an offset, {@link #START} or {@link #END}; empty if a time or {@code restore} is given
      * @param restore the offset at which an earlier position is stored
+     * @param isForced whether the start or a time may lie among trimmed entries
      */
     record Target(
-            Optional<String> to, long sinceMs, Optional<Long> restore, Optional<String> streams, boolean isDryRun) {}
+            Optional<String> to,
+            long sinceMs,
+            Optional<Long> restore,
+            Optional<String> streams,
+            boolean isForced,
+            boolean isDryRun) {}
 
     static long offset(byte[] body) {
         Map<String, Long> found = new HashMap<>();
@@ -99,9 +106,9 @@ final class ConsumerBodies {
         JsonBody.parse(
                 body,
                 (name, value, parser) -> found.put(
-                        known(name, TO, SINCE, RESTORE, STREAMS, DRY_RUN),
+                        known(name, TO, SINCE, RESTORE, STREAMS, FORCE, DRY_RUN),
                         switch (name) {
-                            case DRY_RUN -> Boolean.toString(JsonBody.isTrue(name, value));
+                            case FORCE, DRY_RUN -> Boolean.toString(JsonBody.isTrue(name, value));
                             case RESTORE -> Long.toString(offset(name, value, parser));
                             case TO ->
                                 value == Event.VALUE_STRING
@@ -131,6 +138,7 @@ final class ConsumerBodies {
                 Query.timeMs(SINCE, found.get(SINCE), 0),
                 Optional.ofNullable(found.get(RESTORE)).map(Long::valueOf),
                 streams,
+                Boolean.parseBoolean(found.get(FORCE)),
                 Boolean.parseBoolean(found.get(DRY_RUN)));
     }
 

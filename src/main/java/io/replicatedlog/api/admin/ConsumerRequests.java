@@ -11,11 +11,9 @@ import io.replicatedlog.consumers.FailedEntry;
 import io.replicatedlog.consumers.PositionChanges;
 import io.replicatedlog.consumers.PositionChanges.Change;
 import io.replicatedlog.identity.Epoch;
-import io.replicatedlog.log.Log;
 import io.replicatedlog.metrics.ConsumerWatch;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.Confirmations;
-import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.settings.NodeConfig;
@@ -131,7 +129,7 @@ class ConsumerRequests {
         PositionChanges changes = changes(name);
         Function<PositionChanges, Change> decision = same -> target.restore()
                 .map(same::restore)
-                .orElseGet(() -> same.rewind(end -> offsetOf(target, end), target.streams()));
+                .orElseGet(() -> same.rewind(end -> offsetOf(same, target, end), target.streams()));
         CompletionStage<Change> done =
                 target.isDryRun() ? confirmed(() -> decision.apply(changes)) : change(name, permit, changes, decision);
         return done.thenApplyAsync(
@@ -145,15 +143,14 @@ class ConsumerRequests {
                 threads::writeToReader);
     }
 
-    private long offsetOf(ConsumerBodies.Target target, long end) {
-        Log log = watch.log().shown().log();
+    private static long offsetOf(PositionChanges changes, ConsumerBodies.Target target, long end) {
         return target.to()
                 .map(to -> switch (to) {
-                    case ConsumerBodies.START -> log.start();
+                    case ConsumerBodies.START -> changes.start(target.isForced());
                     case ConsumerBodies.END -> end;
                     default -> Long.parseLong(to);
                 })
-                .orElseGet(() -> new TimeRange(target.sinceMs(), Long.MAX_VALUE).from(log, log.start(), end));
+                .orElseGet(() -> changes.since(target.sinceMs(), end, target.isForced()));
     }
 
     CompletionStage<JsonObjectBuilder> delete(ConsumerName name, Permit permit) {

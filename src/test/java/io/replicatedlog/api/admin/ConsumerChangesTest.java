@@ -81,6 +81,32 @@ class ConsumerChangesTest {
                 .allSatisfy(entry -> assertThat(entry.message()).contains(position));
     }
 
+    /** The console previews a time, and then sends the offset of that preview. So a dry run has to be rejected too. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            0 | 'to':'start'                                 | 0
+            0 | 'since':'1970-01-01T00:00:00Z'               | 0
+            2 | 'to':'start'                                 |
+            2 | 'to':'start','streams':'o*'                  |
+            2 | 'since':'1970-01-01T00:00:00Z'               |
+            2 | 'since':'1970-01-01T00:00:00Z','dryRun':true |
+            2 | 'to':'start','force':true                    | 2
+            2 | 'since':'1970-01-01T00:00:00Z','force':true  | 2
+            2 | 'since':'2999-01-01T00:00:00Z'               | 6
+            2 | 'to':2                                       | 2
+            """)
+    void shouldReplayOnlyAPartOfTheRequestedEntriesOnlyIfForced(long start, String target, Integer position) {
+        node.shown().log().trim(start);
+        String request = "rewind {" + target + "}";
+
+        if (position == null) {
+            assertThatThrownBy(() -> send(request, "log-admin")).hasMessageContainingAll("before offset 2", "--force");
+            assertThat(cluster.end()).isEqualTo(6);
+        } else {
+            assertThat(send(request, "log-admin").getInt("position")).isEqualTo(position);
+        }
+    }
+
     /** The record would show the message to every reader of the consumer's failed entries. */
     @ParameterizedTest
     @CsvSource({"order, log-consumer:c", "order, log-reader:other", "order*, log-reader:order"})

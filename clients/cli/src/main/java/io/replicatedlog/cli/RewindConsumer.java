@@ -43,6 +43,11 @@ final class RewindConsumer extends ConsumerCommand {
             description = "What the consumer reads from now on. Needed if it has no position.")
     String streams;
 
+    @Option(
+            names = "--force",
+            description = "Rewind to the start or a time even if the log has trimmed entries from there on.")
+    boolean isForced;
+
     @Option(names = "--dry-run", description = "Only show how many unhandled entries the rewind would skip.")
     boolean isDryRun;
 
@@ -57,7 +62,8 @@ final class RewindConsumer extends ConsumerCommand {
 
     @Override
     void run(LogClient log) throws IOException {
-        JsonObject request = (streams == null ? target() : target().add("streams", streams)).build();
+        JsonObjectBuilder target = streams == null ? target() : target().add("streams", streams);
+        JsonObject request = (isForced ? target.add("force", true) : target).build();
         boolean isFuture = since != null && since.toInstant().isAfter(Instant.now());
         if (isFuture) {
             shell.note("--since is in the future, so it means the present end of the log");

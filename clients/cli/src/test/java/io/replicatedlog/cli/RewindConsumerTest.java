@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The question of {@code consumers rewind}. */
+/** The question and the request of {@code consumers rewind}. */
 @Timeout(60)
 class RewindConsumerTest {
 
@@ -58,6 +58,16 @@ class RewindConsumerTest {
 
         assertThat(box.onTerminal("n", "consumers", "rewind", "c", "--to", "end"))
                 .startsWith("c continues at offset 10");
+    }
+
+    @Test
+    void shouldForceOnlyIfAsked() {
+        passes(0);
+
+        box.succeed("consumers rewind c --to start");
+        box.succeed("consumers rewind c --to start --force");
+
+        assertThat(changes()).containsExactly("{\"to\":\"start\"}", "{\"to\":\"start\",\"force\":true}");
     }
 
     private void passes(int count) {

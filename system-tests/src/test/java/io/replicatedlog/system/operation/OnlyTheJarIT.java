@@ -141,7 +141,7 @@ class OnlyTheJarIT {
             assertThat(handled.take()).isEqualTo("due 0");
 
             cook(new Recipe(
-                    "replicated-log consumers rewind billing --since 2020-01-01T00:00:00Z; replicated-log consumers",
+                    "replicated-log consumers rewind billing --since 2020-01-01T00:00:00Z --force; replicated-log consumers",
                     "billing continues at offset …\nCONSUMER…\nbilling…invoice-*…"));
             assertThat(handled.take()).isEqualTo("due 1");
         }

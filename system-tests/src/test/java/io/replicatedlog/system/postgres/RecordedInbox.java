@@ -74,7 +74,7 @@ record RecordedInbox(Release release, LibertyNode node, Function<String, Db> loa
         }
 
         // Only the keys that the release has stored can keep its five events from the handler.
-        post(node.client(), "consumers/ledger/rewind", "{'to':'start'}");
+        post(node.client(), "consumers/ledger/rewind", "{'to':'start','force':true}");
         expected.add("payment-1 skipped");
         assertBooks(latest, expected);
     }
