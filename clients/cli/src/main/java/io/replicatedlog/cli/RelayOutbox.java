@@ -9,6 +9,7 @@ import io.replicatedlog.postgres.Work;
 import io.replicatedlog.postgres.outbox.Relay;
 import io.replicatedlog.syntax.Age;
 import io.replicatedlog.syntax.StreamName;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
@@ -28,8 +29,9 @@ final class RelayOutbox extends DatabaseCommand {
             names = "--keep",
             converter = AgeOption.ToKeep.class,
             paramLabel = "AGE",
-            description = "How long to keep sent rows, in case you restore the log. Default: 7d.")
-    Age keep = Age.of("7d");
+            description = "How long to keep sent rows, in case you restore the log. The database stores this period."
+                    + " Default: the stored one, but at least 7d.")
+    Age keep;
 
     @Option(
             names = "--resend",
@@ -64,7 +66,8 @@ final class RelayOutbox extends DatabaseCommand {
         Relay.Pin pin = pins ? Relay.Pin.REQUIRED : Relay.Pin.IF_POSSIBLE;
         Relay.Settings settings = new Relay.Settings(
                 name,
-                keep.duration(),
+                Optional.ofNullable(keep),
+                isOnce,
                 resend == null ? OptionalLong.empty() : OptionalLong.of(resend),
                 movesPin ? Relay.Pin.MOVE : pin);
         return (log, database) -> new Relay(log, database, schema, settings, shell::note);

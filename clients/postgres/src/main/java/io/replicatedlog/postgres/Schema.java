@@ -64,7 +64,7 @@ public final class Schema {
 
     /** The statement that gives the tables of an earlier release what they lack. */
     public String migration() {
-        return "-- The additions of release 0.7.0. This is one statement. It may be repeated, and may run beside services and commands.\n"
+        return "-- Adds what the tables of earlier releases lack. This is one statement. It may be repeated, and may run beside services and commands.\n"
                 + functions(resource(kind + "-migration.sql"));
     }
 

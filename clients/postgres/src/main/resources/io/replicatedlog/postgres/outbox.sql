@@ -42,7 +42,9 @@ CREATE TABLE ${table_state} (
     -- The last entry that the command has passed. A log whose disks were reverted lacks that entry.
     last_entry     text NOT NULL DEFAULT '',
     -- The only database that may send these rows; empty for any.
-    pinned_to      text NOT NULL DEFAULT ''
+    pinned_to      text NOT NULL DEFAULT '',
+    -- How long sent rows stay, as the setting "keep" has last given it; empty if that is unknown.
+    keep           text NOT NULL DEFAULT '7d'
 );
 INSERT INTO ${table_state} DEFAULT VALUES;
 

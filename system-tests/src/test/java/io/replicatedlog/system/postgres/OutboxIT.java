@@ -8,6 +8,7 @@ import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.system.fixture.Postgres;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OutboxIT extends BesideDatabase {
@@ -271,6 +273,39 @@ class OutboxIT extends BesideDatabase {
         relay("--keep 1h");
         assertThat(db.sql("SELECT message FROM outbox")).containsExactly("new");
         assertThat(orders(log)).containsExactly("order-1 new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30d, 30 days", "1h, 7 days"})
+    void shouldDeleteNoRowSoonerThanTheStoredPeriodOrTheDefault(String keep, String age) {
+        db.sql(new Schema("outbox", "outbox").script());
+        relay("--keep " + keep);
+        addSentRowsAround(age);
+
+        relay("");
+
+        assertThat(db.sql("SELECT message FROM outbox")).containsExactly("young");
+    }
+
+    @Test
+    void shouldDeleteNoRowInASingleRunUntilOlderTablesHaveStoredTheirPeriod() {
+        Schema schema = new Schema("outbox", "outbox");
+        db.sql(schema.script() + "ALTER TABLE outbox_state DROP keep");
+        assertThat(relay("--keep 30d")).contains("cannot store the period 30d", "--print-migration");
+        addSentRowsAround("30 days");
+
+        assertThat(relay("")).contains("Deleting no old rows", "--print-migration");
+        db.sql(schema.migration());
+        assertThat(relay("")).contains("Deleting no old rows", "--keep once");
+        assertThat(db.sql("SELECT FROM outbox")).hasSize(2);
+
+        assertThat(relay("--keep 30d") + relay("")).doesNotContain("--keep", "--print-migration");
+        assertThat(db.sql("SELECT message FROM outbox")).containsExactly("young");
+    }
+
+    private void addSentRowsAround(String age) {
+        db.sql(insert("order-1 old", "order-1 young") + "UPDATE outbox SET sent_at = now() - interval '" + age
+                + "' + (2 * id - 3) * interval '2 hours'");
     }
 
     @Test

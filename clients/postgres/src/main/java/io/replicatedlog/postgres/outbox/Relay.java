@@ -20,6 +20,7 @@ import io.replicatedlog.postgres.Work;
 import io.replicatedlog.postgres.outbox.OutboxTable.Batch;
 import io.replicatedlog.postgres.outbox.OutboxTable.Row;
 import io.replicatedlog.postgres.outbox.OutboxTable.State;
+import io.replicatedlog.syntax.Age;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ public final class Relay implements Work {
     private final OutboxChecks checks;
     private final Refusals refusals;
     private final Deletions deletions;
+    private final KeepPeriod keep;
 
     /** Halved by a refusal, to find its row. */
     private int batchRows = MAX_BATCH_ROWS;
@@ -84,10 +86,11 @@ public final class Relay implements Work {
     private boolean mayHaveOldRows;
 
     /**
-     * @param keep how long a sent row stays
+     * @param keep how long a sent row stays; empty to follow the database
+     * @param isOnce whether the relay ends when nothing is left to do
      * @param resend the offset of the state for which an operator has decided to send the rows in doubt
      */
-    public record Settings(String name, Duration keep, OptionalLong resend, Pin pin) {}
+    public record Settings(String name, Optional<Age> keep, boolean isOnce, OptionalLong resend, Pin pin) {}
 
     /** What the start does about the pin, which ties the tables to their database. */
     public enum Pin {
@@ -109,6 +112,7 @@ public final class Relay implements Work {
         this.checks = new OutboxChecks(database, schema);
         this.refusals = new Refusals(log, table, stream, notes);
         this.deletions = new Deletions(log, database, table, refusals, notes);
+        this.keep = new KeepPeriod(database, schema, settings.keep(), settings.isOnce());
     }
 
     @Override
@@ -132,7 +136,8 @@ public final class Relay implements Work {
             table.pin(settings.pin() == Pin.MOVE).ifPresent(place -> notes.accept("Pinned the outbox to " + place));
         }
         requireName(table.state());
-        OutboxChecks.compareExpiry(answer(log.cluster()), stream, settings.keep(), warnings);
+        keep.store(warnings);
+        keep.current().ifPresent(period -> OutboxChecks.compareExpiry(answer(log.cluster()), stream, period, warnings));
     }
 
     @Override
@@ -157,15 +162,20 @@ public final class Relay implements Work {
                 upkeep();
             } else {
                 mayHaveErasures = mayHaveErasures && deletions.eraseSome();
-                mayHaveOldRows = mayHaveOldRows
-                        && deletions.deleteOld(
-                                settings.keep(), table.state().next().logId());
+                mayHaveOldRows = mayHaveOldRows && deleteOld();
                 return sendUnsent() || mayHaveErasures || mayHaveOldRows;
             }
         } catch (LogReplacedException e) {
             adoptLog();
         }
         return true;
+    }
+
+    /** @return true if more rows may be due */
+    private boolean deleteOld() throws SQLException {
+        Optional<Duration> period = keep.current();
+        return period.isPresent()
+                && deletions.deleteOld(period.get(), table.state().next().logId());
     }
 
     private void adoptLog() throws SQLException {

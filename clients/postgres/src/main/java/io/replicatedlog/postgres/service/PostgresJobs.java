@@ -11,7 +11,6 @@ import io.replicatedlog.syntax.Age;
 import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.syntax.StreamPattern;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +92,8 @@ public final class PostgresJobs implements TableJob.Source {
         Schema schema = settings.orElse("table", "outbox", table -> new Schema("outbox", table));
         Relay.Settings relay = new Relay.Settings(
                 settings.required("name", name -> endOfStream(Relay.RECEIPTS, name)),
-                settings.orElse("keep", "7d", PostgresJobs::age),
+                settings.optional("keep", text -> Age.of(text).unambiguous()),
+                false,
                 OptionalLong.empty(),
                 settings.isOn("pin", false) ? Relay.Pin.REQUIRED : Relay.Pin.IF_POSSIBLE);
         return new Described(
@@ -129,9 +129,5 @@ public final class PostgresJobs implements TableJob.Source {
             throw new IllegalArgumentException("Expected a stream, or a prefix with * behind it");
         }
         return text;
-    }
-
-    private static Duration age(String text) {
-        return Age.of(text).unambiguous().duration();
     }
 }
