@@ -184,7 +184,8 @@ final class Consume implements Callable<Integer> {
             };
             shell.ending().onSignal(Duration.ofSeconds(handlerSeconds).plus(RELEASE), stop);
             try {
-                CompletableFuture<Void> ended = consumer.ended().toCompletableFuture();
+                CompletableFuture<Void> ended =
+                        consumer.ended().toCompletableFuture().applyToEither(receiver.broken(), none -> none);
                 if (isUntilEnd) {
                     awaitEnd(new Consumers(log), end, ended);
                 } else {

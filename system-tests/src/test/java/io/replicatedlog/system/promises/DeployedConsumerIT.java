@@ -1,5 +1,6 @@
 package io.replicatedlog.system.promises;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command {@code consume} and a real web service through deployments and crashes, with TLS and limited tokens. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
@@ -169,6 +172,51 @@ class DeployedConsumerIT {
 
         soon().until(() -> idle.printed().contains("reaches the log again"));
         assertThat(idle.printed()).hasLineCount(2).contains("connection refused");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replaced", "removed"})
+    void shouldExitAfterAnUpdateOfJavaAndLoseNoEntry(String name) throws IOException {
+        Path home = copyOfJava();
+        Program restarted = as(
+                "log-consumer:%s log-reader:%<s-*".formatted(name),
+                "consume %s %<s-* --attempts 1 -- tee -a taken.txt".formatted(name));
+        List<String> command = new ArrayList<>(restarted.command());
+        command.set(0, home.resolve("bin/java").toString());
+        Program updated = new Program(command.toArray(String[]::new)).in(folder);
+        restarted.environment().forEach(updated::with);
+        start(updated);
+        append(name + "-", 1, List.of("before\n"));
+        awaitTaken(1);
+
+        Path helper = home.resolve("lib/jspawnhelper");
+        String program = Files.readString(helper, ISO_8859_1);
+        Files.delete(helper);
+        if ("replaced".equals(name)) {
+            String version = Runtime.version().toString();
+            Files.writeString(helper, program.replace(version, "9".repeat(version.length())), ISO_8859_1);
+            assertThat(helper.toFile().setExecutable(true)).isTrue();
+        }
+        append(name + "-", 1, List.of("after\n"));
+
+        soon().until(() -> !updated.isAlive());
+        assertThat(updated.awaitStatus()).isOne();
+        assertThat(updated.printed()).contains("Java can start no program", "Restart this command");
+        start(restarted);
+        awaitTaken(2);
+        assertThat(taken()).map(line -> line[0]).containsExactly("before", "after");
+    }
+
+    /** Java finds its home by the real paths of three files, so the others can be links. */
+    private Path copyOfJava() {
+        new Program("sh", "-ec", """
+                cp -rs "$0/." java
+                for file in bin/java lib/libjli.so lib/server/libjvm.so; do
+                    cp --remove-destination "$0/$file" "java/$file"
+                done""", System.getProperty("java.home"))
+                .in(folder)
+                .output();
+        return folder.resolve("java");
     }
 
     private void append(String prefix, int streams, List<String> messages) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -30,7 +31,12 @@ public final class EntryProgram implements Receiver {
     /** The time in which the command learns of its own signal. A failure during a stop counts as no attempt. */
     private static final long SIGNAL_MS = 1_000;
 
+    /** Except on Windows, Java starts each process through this program, which serves only its own version of Java. */
+    private static final Path SPAWN_HELPER = Path.of(System.getProperty("java.home"), "lib", "jspawnhelper");
+
     private final CountDownLatch stopping = new CountDownLatch(1);
+    private final CompletableFuture<Void> broken = new CompletableFuture<>();
+    private final boolean hadSpawnHelper = Files.exists(SPAWN_HELPER);
     private final List<String> command;
     private final Map<String, String> environment;
     private final Duration limit;
@@ -124,8 +130,27 @@ public final class EntryProgram implements Receiver {
         try {
             run(builder, entry.message());
         } catch (IOException e) {
+            if (isFaultOfJava(e)) {
+                broken.completeExceptionally(new CommandFailure(
+                        "Java can start no program, as after an update of " + System.getProperty("java.home")
+                                + ". Restart this command; it continues with entry " + entry.offset()
+                                + " or an earlier one",
+                        e));
+            }
             throw new HandlerUnavailableException("cannot start the program: " + CommandFailure.explain(e), e);
         }
+    }
+
+    /** An update has replaced or removed the helper. A signal may also end the helper, but that says nothing about the next one. */
+    private boolean isFaultOfJava(IOException failure) {
+        String cause = String.valueOf(failure.getMessage());
+        return cause.contains("spawn helper") && !cause.contains("signal:")
+                || hadSpawnHelper && !Files.isExecutable(SPAWN_HELPER);
+    }
+
+    @Override
+    public CompletableFuture<Void> broken() {
+        return broken.copy();
     }
 
     private void run(ProcessBuilder builder, String message) throws Unhandled, IOException, InterruptedException {
