@@ -37,7 +37,11 @@ abstract class BesideDatabase extends WithPostgres {
     }
 
     void trimAll() {
-        post(log, "trim", "{'force':true,'before':" + log.append("last", 3).offset() + "}");
+        trim(log.append("last", 3).offset());
+    }
+
+    void trim(long before) {
+        post(log, "trim", "{'force':true,'before':" + before + "}");
         soon().until(() -> cluster.members.stream()
                 .allMatch(member -> member.admin().cluster().getInt("start")
                         == log.cluster().getInt("start")));

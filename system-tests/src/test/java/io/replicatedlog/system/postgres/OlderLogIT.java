@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The outbox and the mirror after a restore of the log. A new log with the first entries of the old one stands for the restore, so
@@ -35,6 +37,26 @@ class OlderLogIT extends BesideDatabase {
         assertThat(relay("", 0)).contains("Sending 1 rows again");
 
         assertThat(orders(log)).containsExactly("order-1 a", "order-1 b");
+    }
+
+    /** A restore with {@code --from} leaves the same log as a trim. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotSendARowAgainWhoseReceiptIsGoneIfTheLogHasALaterOne(boolean isTrimmed) {
+        long behindFirstReceipt = log.end();
+        send(insert("order-1 b"));
+        List<JsonObject> backup = backUp();
+        send(insert("order-1 c"));
+        restore(backup);
+        if (isTrimmed) {
+            trim(behindFirstReceipt);
+        } else {
+            post(log, "erase", "{'streams':'outbox:*','before':" + behindFirstReceipt + "}");
+        }
+
+        assertThat(relay("", 0)).contains("Sending 1 rows again");
+
+        assertThat(orders(log)).endsWith("order-1 b", "order-1 c").hasSize(isTrimmed ? 2 : 3);
     }
 
     @Test
