@@ -1356,6 +1356,40 @@ paths:
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
+  /api/v1/backup/result:
+    post:
+      tags: [Log]
+      operationId: reportBackup
+      summary: Report what became of a backup
+      description: >-
+        A backup counts for the metrics and for "lastBackup" only once its client reports that it has stored it. The command
+        "backup" does that itself. Send at least one of "before" and "failed".
+      parameters:
+        - name: before
+          in: query
+          description: The entries below this offset are stored
+          schema: { type: integer, format: int64, minimum: 0, maximum: 999999999999999999 }
+          example: 17
+        - name: failed
+          in: query
+          description: The backup has failed, perhaps after it stored the entries
+          schema: { type: string, enum: ["true"] }
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
+      responses:
+        "200":
+          description: The node has recorded the result
+          content:
+            application/json:
+              schema: { type: object }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
   /api/v1/ages:
     get:
       tags: [Log]
@@ -2739,7 +2773,7 @@ components:
           description: The directory that contains those files; absent if there are none
         lastBackup:
           type: object
-          description: The last complete backup that this node has sent; absent if there is none
+          description: The last backup that a client has reported to this node as stored; absent if there is none
           required: [at, before]
           properties:
             at: { type: string, format: date-time, description: The time at which the backup ended }

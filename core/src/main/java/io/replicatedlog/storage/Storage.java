@@ -187,13 +187,13 @@ public final class Storage implements AutoCloseable {
         return files.<Note>map(opened -> new NoteFile(opened.disk(), name)).orElseGet(Note::inMemory);
     }
 
-    /** Remembers a backup that this node has sent, also across restarts. May wait for the disk. */
-    public void sent(LastBackup backup) {
+    /** Remembers a backup that a command has reported as stored, also across restarts. May wait for the disk. */
+    public void backedUp(LastBackup backup) {
         lastBackup = Optional.of(backup);
         note(BACKUP_NOTE).store(backup.text());
     }
 
-    /** Empty if this node has sent no backup of its present log. */
+    /** Empty if this node knows no backup of its present log. */
     public Optional<LastBackup> lastBackup() {
         return lastBackup.filter(backup -> identity.load().isOf(backup.logId()));
     }

@@ -245,11 +245,11 @@ class KeepingNodeTest extends LoneNode {
     void shouldRememberOnlyABackupOfItsOwnLog() {
         start();
         LastBackup backup = new LastBackup(node.primaryLog().logId().orElseThrow(), 17, 1);
-        node.storage().sent(backup);
+        node.storage().backedUp(backup);
         start();
         assertThat(node.storage().lastBackup()).contains(backup);
 
-        node.storage().sent(new LastBackup(new UUID(1, 1), 17, 1));
+        node.storage().backedUp(new LastBackup(new UUID(1, 1), 17, 1));
         assertThat(node.storage().lastBackup()).isEmpty();
     }
 

@@ -75,7 +75,7 @@ public class BackupResultResource {
         if (end >= 0) {
             storage.requireResponsive();
             // No report covers entries that are still to come.
-            storage.sent(new LastBackup(logId(), Math.min(end, storage.log().end()), nowMs));
+            storage.backedUp(new LastBackup(logId(), Math.min(end, storage.log().end()), nowMs));
         }
         return Response.ok("{}", MediaType.APPLICATION_JSON_TYPE).build();
     }
