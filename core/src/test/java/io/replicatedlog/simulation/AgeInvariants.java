@@ -76,7 +76,7 @@ final class AgeInvariants {
         }
     }
 
-    private void requireAge(long offset, long leastMs, String what) {
+    void requireAge(long offset, long leastMs, String what) {
         assertThat(time.nowMs() - appendedMs.get((int) offset))
                 .as("the age of the entry at offset %d when it is %s", offset, what)
                 .isGreaterThanOrEqualTo(leastMs);

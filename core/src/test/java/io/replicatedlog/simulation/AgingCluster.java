@@ -22,7 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Nodes with {@link AgeRules}, a client that appends and retries, an operator who trims, and faults that the test starts. */
+/** Nodes with {@link AgeRules}, a client that appends and retries, an operator who trims, backups, and faults that the test starts. */
 final class AgingCluster {
 
     private static final Pace PACE = new Pace(400, 200, 200, 10, 200, 100, 200, 1_000, 1_000);
@@ -34,6 +34,7 @@ final class AgingCluster {
     private final Cluster cluster;
     private final AgeRules rules;
     private final AgeInvariants invariants;
+    private final AgingArchive archive;
 
     /** The number of keys that were used. */
     private int keys;
@@ -48,10 +49,12 @@ final class AgingCluster {
         cluster = new Cluster(run, 3, new Retention.Limits(OptionalLong.empty(), OptionalLong.empty()));
         rules = AgeRules.draw(random);
         invariants = new AgeInvariants(rules, cluster, run.time);
+        archive = new AgingArchive(rules, invariants, run.time);
         cluster.nodes.forEach(rules::configure);
         cluster.nodes.forEach(Node::startIfDown);
         run.time.afterEachStep(invariants::checkNothingIsEarly);
         run.repeat(() -> atPrimary(this::appendOrRetry));
+        backUpRegularly();
         if (!rules.hasRetention()) {
             trimRegularly();
         }
@@ -112,6 +115,14 @@ final class AgingCluster {
             }
         });
         run.time.after(400, this::trimRegularly);
+    }
+
+    private void backUpRegularly() {
+        Node source = cluster.randomNode();
+        if (source.knowsLog() && !source.machine.isPaused()) {
+            archive.backUp(source);
+        }
+        run.time.after(150, this::backUpRegularly);
     }
 
     // --- faults
@@ -192,6 +203,7 @@ final class AgingCluster {
     /** Checks that whatever was committed before a time, and is overdue, has gone. It uses a key for that. */
     void checkGoneIfCommittedBefore(long beforeMs) {
         invariants.checkTrimsAndExpiry(beforeMs);
+        archive.checkRemoved(beforeMs);
         List<Entry> overdue = invariants.overdueKeys(beforeMs);
         Node primary = cluster.primary().orElseThrow();
         if (!overdue.isEmpty() && !isInFlight(primary)) {
