@@ -1898,6 +1898,7 @@ components:
           minimum: 0
           description: Return to the position that is stored at this offset, with its failed entries. Cannot be combined with streams
         streams: { type: string, description: "What the consumer reads from now on: a stream, or a prefix and *" }
+        force: { type: boolean, description: "Rewind to start or a time even if the log has trimmed entries from there on. Otherwise you get 409" }
         dryRun: { type: boolean, description: "Change nothing" }
     ConsumerChange:
       type: object
