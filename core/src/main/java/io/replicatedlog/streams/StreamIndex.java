@@ -194,7 +194,10 @@ final class StreamIndex {
 
     /** Asks for the epoch first, which fails if the log is damaged and its offsets mean nothing. */
     private boolean isOfLog(IndexState now) {
-        return now.epoch() == log.epochBefore(now.end()) && now.end() >= log.start() && now.end() <= log.end();
+        return now.epoch() == log.epochBefore(now.end())
+                && now.end() >= log.start()
+                && now.end() <= log.end()
+                && now.completeFrom() <= log.start();
     }
 
     private void startOver() {
@@ -204,7 +207,7 @@ final class StreamIndex {
         }
         UUID id = logId.get().orElse(NO_LOG);
         long start = log.start();
-        IndexState empty = new IndexState(id, start, log.epochBefore(start), start, start, 0);
+        IndexState empty = new IndexState(id, start, log.epochBefore(start), start, start, 0, start);
         clearing.writeLock().lock();
         try {
             state = null;
@@ -327,6 +330,7 @@ final class StreamIndex {
             long last = OffsetRun.decode(value.getValue()).last();
             if (last < below) {
                 changes.put(value.getKey(), new byte[0]);
+                after = after.withoutRun(last);
                 after = value.getKey().startsWith(StreamRuns.HEADS) ? after.forgetting(last) : after;
             }
         }

@@ -40,7 +40,7 @@ public final class Summaries {
         boolean isOfUse = !query.isAny() && !sections.isEmpty() && isCurrent();
         return new Candidates(isOfUse ? sections : Collections.emptyNavigableMap(), range, section -> {
             try {
-                return section.find(query, range);
+                return section.lacksEntriesFrom(log.start()) ? Hits.all(section) : section.find(query, range);
             } catch (IOException e) {
                 drop(section, e);
                 return Hits.all(section);

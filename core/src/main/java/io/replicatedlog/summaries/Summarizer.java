@@ -62,6 +62,7 @@ public final class Summarizer {
     public void extend(LongSupplier workMs) {
         try {
             if (load()) {
+                summaries.sections.values().removeIf(section -> section.lacksEntriesFrom(log.start()));
                 files.retain(summaries.sections.values());
                 long startMs = clock.nowMs();
                 long committed = committed();

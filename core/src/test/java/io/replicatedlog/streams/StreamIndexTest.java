@@ -22,6 +22,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the index with a plain list of all committed entries. Meanwhile the log grows, is cut, trimmed and replaced,
@@ -196,6 +198,30 @@ class StreamIndexTest {
 
         assertThat(node.store.size()).as("without the first run of a, and b").isEqualTo(before - 2);
         assertThat(node.index.state().orElseThrow().streams()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"swept", "built"})
+    void shouldBeBuiltAgainIfTrimmedEntriesComeBack(String afterTheTrim) {
+        node.commit("s1", "s1", "s1", "s1", "s1", "s1", "s1", "s2");
+        Log copy = new InMemoryLog(1 << 20);
+        copy.append(node.log.read(0, 100, 1 << 20));
+        node.index.save();
+        node.log.trim(6);
+        if (afterTheTrim.equals("built")) {
+            node.store.clear();
+            node.open();
+            node.index.catchUp();
+            node.index.save();
+        } else {
+            node.index.sweep(6);
+        }
+
+        StreamIndex index = new StreamIndex(
+                copy, copy::end, () -> Optional.of(node.id), node.store, LIMITS, node.time, (name, at) -> {});
+
+        assertThat(index.<long[]>ask(index.catchUp(), runs -> runs.between("s1", 0, 8, 10)))
+                .containsExactly(0, 1, 2, 3, 4, 5, 6);
     }
 
     @Test

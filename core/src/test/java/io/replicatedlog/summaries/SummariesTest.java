@@ -3,6 +3,7 @@ package io.replicatedlog.summaries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.TimeRange;
@@ -96,6 +97,34 @@ class SummariesTest extends SummarizedNode {
         time.advance(20_000);
         assertThat(summaryFiles()).hasSize(3);
         assertSummariesAreExact();
+    }
+
+    @Test
+    void shouldDropASectionThatLacksEntriesWhichHaveComeBack() throws IOException {
+        SimulatedDisk copy = files.copy();
+        trim(QUIET + 1);
+        time.advance(20_000);
+        summaryFiles().forEach(name -> copy.put(name, files.content(name)));
+
+        files = copy;
+        start();
+
+        assertThat(entries(node.streams().withPrefix("quiet:"))).hasSize(1);
+        assertThat(missing()).isZero();
+        assertSummariesAreExact();
+    }
+
+    /** A secondary's log starts lower again if its primary has more entries. */
+    @Test
+    void shouldNotAskASectionThatStartsAfterTheLog() throws IOException {
+        Section section = summaries().sections.floorEntry(QUIET).getValue();
+        List<Block> empty = section.blocks().stream()
+                .map(block -> Block.of(block.first(), block.end(), List.of()))
+                .toList();
+
+        summaries().sections.put(section.first(), new OpenSection(empty, section.end()));
+
+        assertThat(entries(node.streams().withPrefix("quiet:"))).hasSize(1);
     }
 
     @Test
