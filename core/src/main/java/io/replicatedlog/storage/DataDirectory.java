@@ -6,6 +6,7 @@ import static java.util.logging.Level.WARNING;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.StorageException;
@@ -125,13 +126,13 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private Storage open(Path directory, StorageConfig configured, Storage.Signals signals) {
-        Disk disk = null;
+        DirectoryDisk disk = null;
         try {
             disk = new DirectoryDisk(directory);
             Storage.Bounds bounds = new Storage.Bounds(
                     new SegmentedLog.Limits(configured.segmentBytes(), configured.reserveBytes()),
                     configured.diskTimeoutMs());
-            return Storage.inFiles(
+            Storage opened = Storage.inFiles(
                     disk,
                     bounds,
                     UUID.randomUUID(),
@@ -139,6 +140,8 @@ public final class DataDirectory implements AutoCloseable {
                     signals,
                     Clock.SYSTEM,
                     this::opening);
+            disk.reserveInodesFor(IdentityFile.NAME, SegmentedLog.START_FILE); // for an election and a trim
+            return opened;
         } catch (IOException e) {
             release(disk);
             throw StorageException.failed("Cannot use the data directory " + directory, e);

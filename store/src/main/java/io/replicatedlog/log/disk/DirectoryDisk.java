@@ -42,6 +42,7 @@ public final class DirectoryDisk implements Disk {
     private final FileStore store;
     private final Optional<Object> directoryKey;
     private final FileAttribute<?>[] ofNewFiles;
+    private final SpareFiles spares;
 
     /**
      * The directory itself; {@code null} on Windows. It stays open, so that the fsync after a rename needs no free descriptor.
@@ -64,6 +65,7 @@ public final class DirectoryDisk implements Disk {
     public DirectoryDisk(Path directory, FileAttribute<?>... ofNewFiles) throws IOException {
         this.ofNewFiles = ofNewFiles.clone();
         this.directory = directory.toAbsolutePath().normalize();
+        this.spares = new SpareFiles(this.directory, ofNewFiles);
         boolean made = Files.notExists(this.directory);
         explained(this.directory, () -> Files.createDirectories(this.directory));
         this.store = explained(this.directory, () -> Files.getFileStore(this.directory));
@@ -85,6 +87,11 @@ public final class DirectoryDisk implements Disk {
     /** Returns whether a file is the lock, which exists in every directory that a node has used. */
     public static boolean isLock(String name) {
         return name.equals(LOCK);
+    }
+
+    /** Reserves inodes, so that {@link #replace} works for these files after other programs have taken the last ones. */
+    public void reserveInodesFor(String... files) {
+        spares.keepFor(Set.of(files));
     }
 
     private void takeLock() throws IOException {
@@ -176,15 +183,28 @@ public final class DirectoryDisk implements Disk {
     public void replace(String name, byte[] content) throws IOException {
         Path written = directory.resolve(name + NEW);
         explained(written, () -> Files.deleteIfExists(written));
-        try (DiskFile file = new ChannelFile(written, ofNewFiles)) {
+        try (DiskFile file = create(written, name)) {
             file.write(0, ByteBuffer.wrap(content));
             file.force();
             explained(written, () -> Files.move(written, directory.resolve(name), ATOMIC_MOVE));
         } catch (IOException e) {
             deleteTemporary(written, e);
             throw e;
+        } finally {
+            spares.refill();
         }
         force();
+    }
+
+    private DiskFile create(Path temporary, String replaced) throws IOException {
+        try {
+            return new ChannelFile(temporary, ofNewFiles);
+        } catch (NoSpaceException e) {
+            if (explained(temporary, () -> spares.lend(replaced, temporary))) {
+                return new ChannelFile(temporary, ofNewFiles);
+            }
+            throw e;
+        }
     }
 
     /** Deletes the temporary file, which would occupy space on a full disk. */
@@ -221,6 +241,7 @@ public final class DirectoryDisk implements Disk {
     @Override
     public void delete(String name) throws IOException {
         explained(directory.resolve(name), () -> Files.deleteIfExists(directory.resolve(name)));
+        spares.refill();
     }
 
     @Override

@@ -62,7 +62,8 @@ final class FileErrors {
             return new TooManyFilesException(file, e);
         }
         if (NoSpaceErrors.isNoSpace(path, what)) {
-            return new NoSpaceException("no space left on device: " + file, e);
+            String lacking = NoSpaceErrors.isOfInodes(path, e) ? "inodes" : "space";
+            return new NoSpaceException("no " + lacking + " left on device: " + file, e);
         }
         return what.contains(file) ? e : new IOException(what + ": " + file, e);
     }

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Distinguishes a full disk from other failures. Java only offers the operating system's message, which is in the
@@ -19,6 +20,9 @@ final class NoSpaceErrors {
 
     /** Less than the smallest allocation of any file system. */
     private static final long NO_BYTES = 512;
+
+    /** Enough for a directory to grow by one name. */
+    private static final long AMPLE_BYTES = 1 << 20;
 
     /** Empty if the device does not exist, or could not be opened. */
     private static final String TEXT = textOf(ALWAYS_FULL);
@@ -34,7 +38,14 @@ final class NoSpaceErrors {
         return text.equals(TEXT)
                 || text.startsWith("No space left")
                 || text.startsWith("Disk quota exceeded")
-                || TEXT.isEmpty() && isFull(path);
+                || TEXT.isEmpty()
+                        && usableBytes(path).filter(bytes -> bytes < NO_BYTES).isPresent();
+    }
+
+    /** Returns whether a failure for lack of space has come from a new name on a disk with free bytes. */
+    static boolean isOfInodes(Path path, IOException noSpace) {
+        return noSpace instanceof FileSystemException
+                && usableBytes(path).filter(bytes -> bytes > AMPLE_BYTES).isPresent();
     }
 
     /** The message of a failed write to this device. */
@@ -52,12 +63,14 @@ final class NoSpaceErrors {
         }
     }
 
-    private static boolean isFull(Path path) {
+    private static Optional<Long> usableBytes(Path path) {
         try {
             Path directory = path.toAbsolutePath().getParent();
-            return directory != null && Files.getFileStore(directory).getUsableSpace() < NO_BYTES;
+            return directory == null
+                    ? Optional.empty()
+                    : Optional.of(Files.getFileStore(directory).getUsableSpace());
         } catch (IOException e) {
-            return false;
+            return Optional.empty();
         }
     }
 }

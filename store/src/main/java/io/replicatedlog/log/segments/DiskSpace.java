@@ -1,12 +1,14 @@
 package io.replicatedlog.log.segments;
 
 import io.replicatedlog.log.LogFullException;
+import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 
 /**
  * The free space of the disk, and whether appends are accepted. Appends are refused when less than the reserve is free,
- * until twice the reserve is free: otherwise a disk at its limit would accept every other append.
+ * until twice the reserve is free: otherwise a disk at its limit would accept every other append. After a write has
+ * lacked an inode, they are also rejected until a file can be created.
  *
  * <p>Not thread-safe: the {@link SegmentedLog} changes it only under its lock for appends.
  */
@@ -15,9 +17,13 @@ final class DiskSpace {
     /** The start of the message if a query fails. */
     static final String QUERY_FAILED = "Cannot read the free disk space";
 
+    /** Exists for a moment, because Java cannot ask for the free inodes. */
+    private static final String PROBE = "inode-probe";
+
     private final Disk disk;
     private final long reserve;
     private volatile boolean isFull;
+    private volatile boolean lackedInodes;
 
     /**
      * The free space at the last query, less the bytes written since; 0 if the disk must be queried again, which is the
@@ -40,10 +46,11 @@ final class DiskSpace {
         if (left < needed) {
             left = disk.usableBytes();
         }
-        if (left < needed) {
+        if (left < needed || lacksInodes()) {
             return false;
         }
         isFull = false;
+        lackedInodes = false;
         left -= bytes;
         return true;
     }
@@ -74,6 +81,31 @@ final class DiskSpace {
         return disk.usableBytes() < Math.max(1, 2 * reserve);
     }
 
+    /** Finds out whether a write that found no space has lacked an inode. */
+    void checkInodes() {
+        lackedInodes = failsToCreateFile();
+    }
+
+    /** Returns whether the inodes that a write has lacked are still missing. Any thread may call this. */
+    boolean lacksInodes() {
+        return lackedInodes && failsToCreateFile();
+    }
+
+    /** Counts only a lack of space while bytes are free. Other failures are left to the next write. */
+    private boolean failsToCreateFile() {
+        try {
+            if (!isShort()) {
+                disk.open(PROBE).close();
+                disk.delete(PROBE);
+            }
+            return false;
+        } catch (NoSpaceException e) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Makes the next {@link #take} query the disk. */
     void queryAgain() {
         left = 0;
@@ -89,6 +121,10 @@ final class DiskSpace {
     }
 
     LogFullException refusal() {
+        if (lacksInodes()) {
+            return new LogFullException("The disk is full: no inodes left in " + disk.locate("")
+                    + "; delete other files, raise the quota, or trim: appends resume once a file can be created");
+        }
         return new LogFullException("The disk is full: " + describeFree() + " left in " + disk.locate("")
                 + "; free disk space: appends resume at " + 2 * reserve + " free bytes");
     }

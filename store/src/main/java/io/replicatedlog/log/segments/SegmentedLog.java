@@ -50,6 +50,9 @@ import java.util.logging.Logger;
  */
 public final class SegmentedLog implements Log, AutoCloseable {
 
+    /** The file that a trim must write before it can free any space. */
+    public static final String START_FILE = Start.NAME;
+
     private static final Logger LOG = Logger.getLogger(SegmentedLog.class.getName());
 
     private static final String MARKER_FAILED = "Cannot write the marker of the durable offset";
@@ -211,7 +214,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
     @Override
     public boolean isFull() {
         try {
-            return diskSpace.isFull() && diskSpace.isShort();
+            return diskSpace.isFull() && (diskSpace.isShort() || diskSpace.lacksInodes());
         } catch (IOException e) {
             return true;
         }
@@ -337,6 +340,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
             if (isUndone
                     && e instanceof IOException
                     && (e instanceof NoSpaceException || failure.query(DiskSpace.QUERY_FAILED, diskSpace::isShort))) {
+                diskSpace.checkInodes();
                 throw full();
             }
             failure.trip();

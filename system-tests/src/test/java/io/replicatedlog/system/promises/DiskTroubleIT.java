@@ -2,6 +2,7 @@ package io.replicatedlog.system.promises;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -98,6 +99,59 @@ class DiskTroubleIT {
             node.close();
             Command.succeeds("umount", mountPoint.toString());
         }
+    }
+
+    @Test
+    void shouldNameTheInodesAndTrimWithoutAny() throws IOException {
+        assumeTrue(
+                Command.succeeds(
+                        "mount",
+                        "-t",
+                        "tmpfs",
+                        "-o",
+                        "size=96m,nr_inodes=200",
+                        "replicated-log-test",
+                        mountPoint.toString()),
+                "a file system can be mounted");
+        LibertyNode node = LibertyCluster.node(
+                "disk-trouble",
+                "inodes",
+                Map.of("REPLICATEDLOG_DATA_DIRECTORY", mountPoint + "/data", "REPLICATEDLOG_SEGMENT_BYTES", "4096"));
+        try {
+            LogClient primary = node.launch().awaitReady().client();
+            String segment = "x".repeat(3_000);
+            for (int i = 0; i < 10; i++) {
+                assertThat(primary.append(segment, 1).status()).isEqualTo(200);
+            }
+            takeAllInodes();
+
+            Answer rejected = primary.append(segment, 1);
+            assertThat(rejected.status()).isEqualTo(507);
+            assertThat(rejected.json().getString("detail")).contains("inodes");
+            assertThat(primary.cluster().getJsonObject("storage")).containsKey("full");
+            assertThat(primary.post("/api/v1/trim", "{\"before\":1}").status()).isEqualTo(200);
+
+            node.kill();
+            takeAllInodes();
+            node.launch().awaitReady(); // its election writes the identity
+            takeAllInodes();
+
+            Answer trimmed = primary.post("/api/v1/trim", "{\"before\":9}");
+            assertThat(trimmed.status()).as(trimmed.body()).isEqualTo(200);
+            assertThat(primary.append(segment, 1).offset()).isEqualTo(10);
+        } finally {
+            node.close();
+            Command.succeeds("umount", mountPoint.toString());
+        }
+    }
+
+    private void takeAllInodes() {
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 200; i++) {
+                        Files.createTempFile(mountPoint, "other", "");
+                    }
+                })
+                .isInstanceOf(IOException.class);
     }
 
     private static void saveAnIndexOfStreams(LibertyNode node) {
