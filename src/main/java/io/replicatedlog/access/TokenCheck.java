@@ -59,7 +59,7 @@ public final class TokenCheck {
     /**
      * Begins to fetch the issuer's keys.
      *
-     * @param clients creates the client for the issuer, if its keys are at a URL
+     * @param clients supplies the client for the issuer, if its keys are at a URL
      */
     public TokenCheck(
             TokenSettings settings,

@@ -106,7 +106,7 @@ public final class TokenSettings {
     /**
      * Begins to follow the issuer's keys.
      *
-     * @param clients called once, if the keys are at a URL
+     * @param clients asked for each fetch, if the keys are at a URL
      */
     IssuerKeys followKeys(Supplier<HttpClient> clients, Scheduler scheduler, Clock clock) {
         IssuerKeys followed;
@@ -114,8 +114,8 @@ public final class TokenSettings {
             followed = new IssuerKeys(
                     variable(KEY), () -> CompletableFuture.completedFuture(key.orElseThrow()), keys, scheduler, clock);
         } else if (place.get().isUrl()) {
-            HttpClient client = clients.get();
-            followed = new IssuerKeys(place.get().toString(), () -> place.get().fetch(client), keys, scheduler, clock);
+            followed = new IssuerKeys(
+                    place.get().toString(), () -> place.get().fetch(clients.get()), keys, scheduler, clock);
         } else {
             followed = new IssuerKeys(place.get().toString(), place.get()::read, keys, scheduler, clock);
         }

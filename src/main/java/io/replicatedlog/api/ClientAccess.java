@@ -123,7 +123,7 @@ public class ClientAccess implements DynamicFeature {
             tokens = new TokenCheck(
                     given,
                     config.access().roles(),
-                    () -> HttpClients.ofIssuer(config.access().tls()),
+                    HttpClients.ofIssuer(config.access().tls()),
                     threads,
                     Clock.SYSTEM);
             rules.followKeys(tokens::fingerprint, tokens.keysLagMs());

@@ -33,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
@@ -73,7 +74,7 @@ public class Forwarder {
 
     private final AtomicLong requests = new AtomicLong();
 
-    private HttpClient client;
+    private Supplier<HttpClient> client;
 
     /** A response of the other node. */
     public record Answer(int status, Map<String, String> headers, byte[] body) {}
@@ -116,7 +117,7 @@ public class Forwarder {
             request.header(RequestId.HEADER, new RequestId(sender, requests.getAndIncrement()).toString());
         }
         CompletableFuture<HttpResponse<byte[]>> sent = lookups.addresses()
-                .callAny(node, () -> client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
+                .callAny(node, () -> client.get().sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
         CompletableFuture<Answer> answer = sent.thenApply(Forwarder::answer);
         Runnable cancelTimeout =
                 threads.answers().after(timeoutMs, () -> answer.completeExceptionally(new TimeoutException()));

@@ -4,8 +4,9 @@ import io.replicatedlog.tls.ServerTls;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
-/** Creates JDK HTTP clients for asynchronous calls to other nodes and to the issuer of tokens. */
+/** Creates JDK HTTP clients for asynchronous calls to other nodes and to the issuer of tokens. Ask the supplier for each call, because it replaces a client that has ended. */
 public final class HttpClients {
 
     private HttpClients() {}
@@ -16,12 +17,12 @@ public final class HttpClients {
      * @param connectTimeoutMs in milliseconds
      * @param tls whether to use the trust store of the server's configuration
      */
-    public static HttpClient open(int connectTimeoutMs, boolean tls, Executor executor) {
+    public static Supplier<HttpClient> open(int connectTimeoutMs, boolean tls, Executor executor) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofMillis(connectTimeoutMs))
                 .executor(executor);
-        return (tls ? builder.sslContext(ServerTls.context()) : builder).build();
+        return new LiveHttpClient(() -> (tls ? builder.sslContext(ServerTls.context()) : builder).build());
     }
 
     /**
@@ -30,11 +31,11 @@ public final class HttpClients {
      *
      * @param tls whether to trust the authorities of the server's configuration too
      */
-    public static HttpClient ofIssuer(boolean tls) {
+    public static Supplier<HttpClient> ofIssuer(boolean tls) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(5))
                 .followRedirects(HttpClient.Redirect.NORMAL);
-        return (tls ? builder.sslContext(ServerTls.forIssuer()) : builder).build();
+        return new LiveHttpClient(() -> (tls ? builder.sslContext(ServerTls.forIssuer()) : builder).build());
     }
 }

@@ -6,6 +6,7 @@ import static io.replicatedlog.access.AccessRefusedException.Reason.KEYS_UNAVAIL
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.nimbusds.jose.EncryptionMethod;
 import com.nimbusds.jose.JOSEException;
@@ -28,12 +29,16 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.access.AccessRefusedException.Reason;
+import io.replicatedlog.peers.HttpClients;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.RoleSettings;
 import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,8 +52,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -586,6 +594,54 @@ class TokenCheckTest {
 
         settings.put("mp.jwt.verify.issuer", issuers);
         assertThatThrownBy(this::read).hasMessageContainingAll("MP_JWT_VERIFY_AUDIENCES is", "ALL_AUDIENCES if");
+    }
+
+    @Test
+    void shouldDropAWithdrawnKeyAfterTheThreadOfTheHttpClientHasEnded() throws Exception {
+        AtomicReference<RSAKey> published = new AtomicReference<>(first);
+        HttpServer issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        issuer.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody()
+                        .write(new JWKSet(published.get()).toString().getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        issuer.start();
+        try {
+            settings.put(
+                    "mp.jwt.verify.publickey.location",
+                    "http://127.0.0.1:" + issuer.getAddress().getPort());
+            AtomicReference<Runnable> nextFetch = new AtomicReference<>();
+            Set<Thread> others = Thread.getAllStackTraces().keySet();
+            tokens = new TokenCheck(
+                    read(),
+                    RoleSettings.DEFAULT,
+                    HttpClients.ofIssuer(false),
+                    (delayMs, task) -> {
+                        nextFetch.set(task);
+                        return () -> {};
+                    },
+                    time);
+            tokens.firstFetch().get(1, TimeUnit.MINUTES);
+            Optional<String> before = tokens.fingerprint();
+            Thread selector = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread ->
+                            !others.contains(thread) && thread.getName().endsWith("SelectorManager"))
+                    .findAny()
+                    .orElseThrow();
+
+            selector.interrupt();
+            selector.join();
+            published.set(second);
+            nextFetch.getAndSet(null).run();
+
+            await().atMost(1, TimeUnit.MINUTES).until(() -> nextFetch.get() != null);
+            assertThat(tokens.fingerprint()).isNotEqualTo(before);
+            assertThatThrownBy(() -> tokens.check(signed(first, VALID))).isInstanceOf(AccessRefusedException.class);
+        } finally {
+            issuer.stop(0);
+        }
     }
 
     private void publish(RSAKey... keys) {
