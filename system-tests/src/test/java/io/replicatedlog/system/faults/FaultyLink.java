@@ -29,6 +29,8 @@ public final class FaultyLink implements Closeable {
     private final InetSocketAddress target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
+    private final AtomicLong connections = new AtomicLong();
+
     private volatile long forgetsAfterNanos = Long.MAX_VALUE;
 
     /** The direction from the connecting side. */
@@ -94,6 +96,11 @@ public final class FaultyLink implements Closeable {
         return "http://" + listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
     }
 
+    /** The number of connections that the relay has accepted. */
+    public long connections() {
+        return connections.get();
+    }
+
     /** Holds or releases both directions. */
     public void hold(boolean now) {
         there.hold(now);
@@ -129,6 +136,7 @@ public final class FaultyLink implements Closeable {
         while (!listener.isClosed()) {
             try {
                 Socket from = listener.accept();
+                connections.incrementAndGet();
                 sockets.add(from);
                 start(() -> relay(from));
             } catch (IOException e) {

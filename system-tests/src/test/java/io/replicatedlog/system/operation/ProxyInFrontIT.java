@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.client.Credentials;
+import io.replicatedlog.system.faults.FaultyLink;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Closing;
+import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
@@ -15,6 +17,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,21 +27,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocketFactory;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The block for nginx of {@code docs/operate/security.md}, in front of a node of {@code init}. The other two nodes are down. */
+/** The block for nginx of {@code docs/operate/security.md}, in front of a node of {@code init}, with Debian's nginx and the newest one. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Alone
 @OutsidePrograms
 class ProxyInFrontIT {
 
-    private static final String NGINX = "/usr/sbin/nginx";
     private static final Duration SOON = Duration.ofMinutes(2);
 
     /** More than a worker serves with the defaults of nginx, or of Debian. */
     private static final int FOLLOWERS = 400;
+
+    private static final int CLIENTS = 6;
 
     private final int nodePort = LibertyCluster.freePort();
     private final int proxyPort = LibertyCluster.freePort();
@@ -46,9 +51,10 @@ class ProxyInFrontIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void shouldPassWhatANodeAcceptsAndRefuseTheRest() throws IOException {
-        assumeTrue(Files.isExecutable(Path.of(NGINX)), NGINX + " is not installed");
+    @ParameterizedTest
+    @ValueSource(strings = {"/usr/sbin/nginx", "newest-nginx"})
+    void shouldPassWhatANodeAcceptsAndRefuseTheRest(String program) throws IOException {
+        assumeTrue(Command.succeeds("sh", "-c", "command -v " + program), program + " is not installed");
         Program.installJar(folder);
         run("""
                 replicated-log init prod --nodes $NODE --also log.example.com
@@ -57,23 +63,58 @@ class ProxyInFrontIT {
                 """);
         assertThat(Files.size(folder.resolve("token"))).isGreaterThan(9_000);
         try (Program node =
-                        shell("exec replicated-log --config prod/localhost-*").start();
-                Program nginx = nginx()) {
+                shell("exec replicated-log --config prod/localhost-*").start()) {
             try {
                 await().atMost(SOON)
                         .pollInterval(Duration.ofSeconds(1))
-                        .untilAsserted(() -> assertThat(status("$PROXY/api/v1/ready"))
-                                .as(() -> node.printed() + nginx.printed())
+                        .untilAsserted(() -> assertThat(status("$NODE/api/v1/ready"))
+                                .as(node::printed)
                                 .isEqualTo("200"));
-                passLargeRequestsAndEvents();
-                passTheLargestIngest();
-                passManyFollowers();
-                refuseTheRest();
-                revokeByPasting();
+                try (FaultyLink link = new FaultyLink("https://127.0.0.1:" + nodePort);
+                        Program nginx = nginx(program, URI.create(link.url()).getPort())) {
+                    awaitProxy(nginx);
+                    shareNoConnection(link);
+                    serveReadersAfterConnectTimeouts(link);
+                }
+                try (Program nginx = nginx(program, nodePort)) {
+                    awaitProxy(nginx);
+                    passLargeRequestsAndEvents();
+                    passTheLargestIngest();
+                    passManyFollowers();
+                    refuseTheRest();
+                    revokeByPasting();
+                }
             } finally {
                 node.terminate(); // SIGKILL would leave the server
                 node.awaitStatus();
             }
+        }
+    }
+
+    private void awaitProxy(Program nginx) {
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(status("$PROXY/api/v1/ready"))
+                        .as(nginx::printed)
+                        .isEqualTo("200"));
+    }
+
+    /** Request smuggling needs a connection that a second client uses. */
+    private void shareNoConnection(FaultyLink link) {
+        long before = link.connections();
+        for (int client = 0; client < CLIENTS; client++) {
+            assertThat(status("$PROXY/api/v1/entries")).isEqualTo("200");
+        }
+        assertThat(link.connections() - before).as("connections to the node").isGreaterThanOrEqualTo(CLIENTS);
+    }
+
+    /** An overloaded node is late with some handshakes. */
+    private void serveReadersAfterConnectTimeouts(FaultyLink link) {
+        link.hold(true);
+        assertThat(status("$PROXY/api/v1/entries")).isIn("502", "504");
+        link.hold(false);
+
+        for (int client = 0; client < CLIENTS; client++) {
+            assertThat(status("$PROXY/api/v1/entries")).isEqualTo("200");
         }
     }
 
@@ -144,17 +185,15 @@ class ProxyInFrontIT {
         await().atMost(SOON).until(() -> status("$PROXY/api/v1/cluster"), "401"::equals);
     }
 
-    private Program nginx() throws IOException {
+    /** The other two nodes are down. */
+    private Program nginx(String program, int upstreamPort) throws IOException {
         Matcher block =
                 Pattern.compile("```nginx\n([^`]+)```").matcher(Files.readString(Path.of("docs/operate/security.md")));
         assertThat(block.find()).isTrue();
-        assertThat(block.group(1))
-                .as("clients share no connection to a node")
-                .doesNotContainPattern("keepalive +[0-9]");
         String onLoopback = block.group(1)
                 .replace("listen 443", "listen 127.0.0.1:" + proxyPort)
                 .replace("n1:8443", "127.0.0.1:" + LibertyCluster.freePort())
-                .replace("n2:8443", "127.0.0.1:" + nodePort)
+                .replace("n2:8443", "127.0.0.1:" + upstreamPort)
                 .replace("n3:8443", "127.0.0.1:" + LibertyCluster.freePort())
                 .replace("/etc/nginx", folder.toString());
         assertThat(block.find()).as("the lines outside http").isTrue();
@@ -162,6 +201,7 @@ class ProxyInFrontIT {
                 daemon off;
                 master_process off;
                 pid nginx.pid;
+                user nobody nogroup;
                 %s
                 http {
                   access_log off;
@@ -170,7 +210,7 @@ class ProxyInFrontIT {
                   %s
                 }
                 """.formatted(block.group(1), onLoopback));
-        return new Program(NGINX, "-p", folder.toString(), "-e", "stderr", "-c", configuration.toString()).start();
+        return new Program(program, "-p", folder.toString(), "-e", "stderr", "-c", configuration.toString()).start();
     }
 
     private String status(String arguments) {
