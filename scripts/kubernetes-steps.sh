@@ -150,6 +150,7 @@ tag() { kubectl get statefulset/replicated-log -o 'jsonpath={.spec.template.spec
 
 step_start() {
   configure 3 first
+  kubectl apply -f kube/components/backup/claim.yaml
   kubectl apply -k $overlay
   rolled_out
   start_clients

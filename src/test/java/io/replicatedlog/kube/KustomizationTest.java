@@ -57,6 +57,7 @@ class KustomizationTest {
     private static final Path DATABASES = MONITORED.resolveSibling("databases");
     private static final Path RESTORE = OVERLAYS.resolve("restore");
     private static final Path SECURE = OVERLAYS.resolve("secure");
+    private static final Path BACKUPS_CLAIM = Path.of("kube/components/backup/claim.yaml");
     private static final String NAME = "app.kubernetes.io/name";
     private static final String OUTBOX = "replicated-log-outbox";
     private static final String MIRROR = "replicated-log-mirror";
@@ -82,6 +83,13 @@ class KustomizationTest {
     @Test
     void shouldHaveASmallOverlayAndOneWithFiveNodes() throws IOException {
         assertThat(overlays()).contains(OVERLAYS.resolve("local"), OVERLAYS.resolve("five-nodes"));
+    }
+
+    /** {@code kubectl delete -k} deletes all that an overlay renders. */
+    @ParameterizedTest
+    @MethodSource("overlays")
+    void shouldRenderNothingWhoseDeletionLosesAVolume(Path overlay) throws Exception {
+        assertThat(render(overlay)).map(HasMetadata::getKind).doesNotContain("PersistentVolumeClaim", "Namespace");
     }
 
     @Test
@@ -351,7 +359,7 @@ class KustomizationTest {
         String claim = claimAt(backupJob(objects).getSpec(), "/backups");
 
         assertThat(claimAt(restoreJob(objects).getSpec(), "/backups")).isEqualTo(claim);
-        assertThat(named(objects, PersistentVolumeClaim.class, claim)
+        assertThat(named(read(Files.readString(BACKUPS_CLAIM)), PersistentVolumeClaim.class, claim)
                         .getMetadata()
                         .getLabels())
                 .as("a restore deletes the claims with the nodes' label")
