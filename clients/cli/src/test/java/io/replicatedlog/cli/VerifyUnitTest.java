@@ -77,18 +77,43 @@ class VerifyUnitTest {
         assertThat(verify("--streams audit-* --accept-erasure 3")).isZero();
     }
 
-    private int verify() throws IOException {
+    @Test
+    void shouldAcceptNoErasureByAgeUntilTheAuditorNamesOne() throws Exception {
+        box.log.fillTo(3, "m");
+        box.log.set(2, new FakeLog.Entry(2, "audit-1", "a name"));
+        box.succeed("audit seal @evidence --key @key");
+        box.log.erase("'streams':'audit-1','before':3", 2);
+        box.succeed("audit seal @evidence --key @key");
+
+        assertThat(arguments(Map.of())).doesNotContain("--keep");
+        assertThat(metric("exited", verify(Map.of()))).isOne();
+        assertThat(verify(Map.of("KEEP", "0s"))).isZero();
+    }
+
+    private int verify() throws IOException, InterruptedException {
         return verify("");
     }
 
-    private int verify(String options) throws IOException {
-        String line = setting("ExecStart")
-                .replaceFirst(".*\\.jar ", "")
-                .replace("evidence", "@evidence")
-                .replace("${KEEP}", "90d")
-                .replace("$VERIFY_OPTIONS", options)
-                .strip();
-        return box.run(line, InputStream.nullInputStream()).status();
+    private int verify(String options) throws IOException, InterruptedException {
+        return verify(Map.of("KEEP", "90d", "VERIFY_OPTIONS", options));
+    }
+
+    private int verify(Map<String, String> environmentFile) throws IOException, InterruptedException {
+        return box.run(arguments(environmentFile).replace("evidence", "@evidence"), InputStream.nullInputStream())
+                .status();
+    }
+
+    /** What the unit passes to the jar. */
+    private static String arguments(Map<String, String> environmentFile) throws IOException, InterruptedException {
+        String command = setting("ExecStart").replace("$$", "$").replaceFirst("/usr/bin/java .*\\.jar", "echo");
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", command);
+        for (String preset : setting("Environment").split(" ")) {
+            shell.environment().put(preset.split("=")[0], preset.split("=")[1]);
+        }
+        shell.environment().putAll(environmentFile);
+        Process echo = shell.start();
+        assertThat(echo.waitFor()).isZero();
+        return echo.inputReader().readLine();
     }
 
     /** Runs the unit's last command with the variables that systemd gives it. */
