@@ -67,11 +67,7 @@ class VerifyUnitTest {
 
     @Test
     void shouldAcceptTheErasureThatTheOperatorNames() throws Exception {
-        box.log.fillTo(3, "m");
-        box.log.set(2, new FakeLog.Entry(2, "audit-1", "a name"));
-        box.succeed("audit seal @evidence --key @key");
-        box.log.erase("'streams':'audit-1','before':3", 2);
-        box.succeed("audit seal @evidence --key @key");
+        sealAndErase();
 
         assertThat(metric("exited", verify("--streams audit-*"))).isOne();
         assertThat(verify("--streams audit-* --accept-erasure 3")).isZero();
@@ -79,15 +75,19 @@ class VerifyUnitTest {
 
     @Test
     void shouldAcceptNoErasureByAgeUntilTheAuditorNamesOne() throws Exception {
+        sealAndErase();
+
+        assertThat(arguments(Map.of())).doesNotContain("--keep");
+        assertThat(metric("exited", verify(Map.of()))).isOne();
+        assertThat(verify(Map.of("KEEP", "0s"))).isZero();
+    }
+
+    private void sealAndErase() {
         box.log.fillTo(3, "m");
         box.log.set(2, new FakeLog.Entry(2, "audit-1", "a name"));
         box.succeed("audit seal @evidence --key @key");
         box.log.erase("'streams':'audit-1','before':3", 2);
         box.succeed("audit seal @evidence --key @key");
-
-        assertThat(arguments(Map.of())).doesNotContain("--keep");
-        assertThat(metric("exited", verify(Map.of()))).isOne();
-        assertThat(verify(Map.of("KEEP", "0s"))).isZero();
     }
 
     private int verify() throws IOException, InterruptedException {

@@ -10,17 +10,18 @@ import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A disk with many free bytes, on which no file can be created. */
 class SegmentedLogInodesTest {
 
     private final SimulatedDisk files = new SimulatedDisk();
-    private boolean hasInodes = true;
+    private final AtomicBoolean hasInodes = new AtomicBoolean(true);
 
     private final Disk disk = (Disk) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-                if (!hasInodes
+                if (!hasInodes.get()
                         && method.getName().equals("open")
                         && !files.list().contains((String) arguments[0])) {
                     throw new NoSpaceException("no space left on device", null);
@@ -32,7 +33,7 @@ class SegmentedLogInodesTest {
     void shouldBeFullAndNameTheInodesUntilAFileCanBeCreated() throws IOException {
         try (SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(4_096, 1_000))) {
             append(log, 1, "x".repeat(3_000));
-            hasInodes = false;
+            hasInodes.set(false);
 
             assertThatThrownBy(() -> append(log, 1, "x".repeat(3_000)))
                     .isInstanceOf(LogFullException.class)
@@ -41,7 +42,7 @@ class SegmentedLogInodesTest {
             assertThat(log.hasRoom()).isFalse();
             assertThatThrownBy(() -> append(log, 1, "fits the segment")).hasMessageContaining("inodes");
 
-            hasInodes = true;
+            hasInodes.set(true);
 
             assertThat(log.hasRoom()).isTrue();
             assertThat(append(log, 1, "x".repeat(3_000))).isOne();
