@@ -1,4 +1,5 @@
 # promtool test rules monitoring/*.test.yaml
+# The system tests in the package alerts raise each alert on real nodes. These cases are about what must stay silent, and about several logs.
 rule_files: [alerts.yaml]
 evaluation_interval: 15s
 
@@ -12,19 +13,6 @@ tests:
       - {series: 'replicatedlog_primary{namespace="b", job="replicated-log"}', values: 1x18 0 0}
     promql_expr_test:
       - expr: count by (namespace, job) (ALERTS{alertname="ReplicatedLogNobodyLeads", alertstate="firing", severity="critical"})
-        eval_time: 5m
-        exp_samples: []
-
-  - name: a node diverges, and is refilled
-    interval: 15s
-    input_series:
-      - {series: 'replicatedlog_diverged{instance="n1", job="replicated-log"}', values: 0x20}
-      - {series: 'replicatedlog_diverged{instance="n2", job="replicated-log"}', values: 0x3 1x8 0x7}
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="ReplicatedLogNodeDiverged", alertstate="firing", severity="critical"})
-        eval_time: 1m
-        exp_samples: [{labels: '{instance="n2"}', value: 1}]
-      - expr: ALERTS{alertname="ReplicatedLogNodeDiverged"}
         eval_time: 5m
         exp_samples: []
 
@@ -77,16 +65,6 @@ tests:
       - expr: count by (namespace, job) (ALERTS{alertname="ReplicatedLogNobodyLeads", alertstate="firing", severity="critical"})
         eval_time: 5m
         exp_samples: [{labels: '{job="orders"}', value: 1}]
-
-  - name: the only log is down
-    interval: 15s
-    input_series:
-      - {series: 'up{namespace="a", job="replicated-log"}', values: 1 0x19}
-      - {series: 'replicatedlog_primary{namespace="a", job="replicated-log"}', values: 1 stale}
-    promql_expr_test:
-      - expr: count by (namespace, job) (ALERTS{alertname="ReplicatedLogNobodyLeads", alertstate="firing", severity="critical"})
-        eval_time: 5m
-        exp_samples: [{labels: '{namespace="a", job="replicated-log"}', value: 1}]
 
   - name: no log is found
     interval: 15s
@@ -147,30 +125,6 @@ tests:
         eval_time: 30m
         exp_samples: [{labels: '{reason="expired-token"}', value: 1}, {labels: '{reason="keys-unavailable"}', value: 1}]
 
-  - name: events are refused for the first time, once more, or were refused long ago
-    interval: 1m
-    input_series:
-      - {series: 'up{job="log", instance="n1"}', values: 1x40}
-      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="n1", problem="first"}', values: _x35 1x5}
-      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="n1", problem="again"}', values: 3x34 4x5}
-      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="n1", problem="old"}', values: 3x40}
-      - {series: 'up{job="log", instance="new-target"}', values: _x35 1x5}
-      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="new-target", problem="before-the-first-scrape"}', values: _x35 3x5}
-    promql_expr_test:
-      - expr: count by (problem) (ALERTS{alertname="ReplicatedLogIngestRefused", alertstate="firing"})
-        eval_time: 40m
-        exp_samples: [{labels: '{problem="first"}', value: 1}, {labels: '{problem="again"}', value: 1}]
-
-  - name: a full disk refuses the events of a log that gets no other appends
-    interval: 15s
-    input_series:
-      - {series: 'replicatedlog_ingest_refused_total{namespace="a", job="replicated-log", problem="log-full"}', values: 0+1x20}
-      - {series: 'replicatedlog_ingest_refused_total{namespace="b", job="replicated-log", problem="too-large"}', values: 0+1x20}
-    promql_expr_test:
-      - expr: count by (namespace, job) (ALERTS{alertname="ReplicatedLogDiskFull", alertstate="firing"})
-        eval_time: 5m
-        exp_samples: [{labels: '{namespace="a", job="replicated-log"}', value: 1}]
-
   - name: one node cannot apply an erasure, and another one always has new ones
     interval: 1m
     input_series:
@@ -212,12 +166,13 @@ tests:
         eval_time: 4m
         exp_samples: [{labels: '{namespace="flapping"}', value: 1}, {labels: '{namespace="stalled"}', value: 1}]
 
-  - name: a token is near its end
+  - name: a busy log that is scraped once a minute always has entries in flight
     interval: 1m
     input_series:
-      - {series: 'replicatedlog_token_remaining_seconds{name="orders", instance="a"}', values: 86400x30}
-      - {series: 'replicatedlog_token_remaining_seconds{name="orders", instance="b"}', values: 86400x30}
+      - {series: 'replicatedlog_primary{instance="c"}', values: 1x10}
+      - {series: 'replicatedlog_end{instance="c"}', values: 8+5x10}
+      - {series: 'replicatedlog_committed{instance="c"}', values: 7+5x10}
     promql_expr_test:
-      - expr: count by (name) (ALERTS{alertname="ReplicatedLogTokenExpires", alertstate="firing"})
-        eval_time: 30m
-        exp_samples: [{labels: '{name="orders"}', value: 1}]
+      - expr: count_over_time(ALERTS{alertname="ReplicatedLogCommitsNothing", alertstate="firing"}[8m])
+        eval_time: 10m
+        exp_samples: []

@@ -42,12 +42,13 @@ groups:
           summary: "The primary refuses appends"
           description: "The quorum is lost, its disk hangs, or those of the secondaries are full; GET /api/v1/cluster says which: docs/operate/troubleshooting.md#messages-of-nodes"
 
-      # The second part finds primaries that step down one after the other, each before it counts as stalled.
+      # The second part finds primaries that step down one after the other, each before it counts as stalled. A change
+      # needs two samples, so its range also covers a scrape interval of a minute.
       - alert: ReplicatedLogCommitsNothing
         expr: >-
           max by (namespace, job) (replicatedlog_stalled_seconds) > 0
           or max by (namespace, job) (max_over_time((replicatedlog_end - replicatedlog_committed and replicatedlog_primary == 1)[1m:15s])) > 0
-          and sum by (namespace, job) (changes(replicatedlog_committed[1m])) == 0
+          and sum by (namespace, job) (changes(replicatedlog_committed[2m])) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -159,9 +160,7 @@ groups:
           description: "The log is complete. Replace the disk if that happens again: docs/operate/membership.md#replace-a-node"
 
       - alert: ReplicatedLogDiskFull
-        expr: >
-          sum by (namespace, job) (rate(replicatedlog_appends_total{status="507"}[5m])) > 0
-          or sum by (namespace, job) (rate(replicatedlog_ingest_refused_total{problem="log-full"}[5m])) > 0
+        expr: sum by (namespace, job) (rate(replicatedlog_appends_total{status="507"}[5m])) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -179,14 +178,31 @@ groups:
           summary: "At this rate, the disk of {{ $labels.instance }} is full within a day"
           description: "Enlarge the disk, or archive and trim the log: docs/compliance/archives.md"
 
-      # A node forgets its last backup when it restarts, so the rule looks back. A log that has never had a backup is silent.
+      # The node that knows of the last backup may be down or replaced, so the rule looks back. The second part, whose value is 1,
+      # is for a log that existed 26 hours ago and has had no backup.
       - alert: ReplicatedLogBackupOverdue
-        expr: time() - max by (namespace, job) (max_over_time(replicatedlog_last_backup_timestamp_seconds[14d])) > 26 * 3600
+        expr: >-
+          time() - max by (namespace, job) (max_over_time(replicatedlog_last_backup_timestamp_seconds[14d])) > 26 * 3600
+          or group by (namespace, job) (replicatedlog_last_backup_timestamp_seconds)
+          and group by (namespace, job) (count_over_time(replicatedlog_last_backup_timestamp_seconds[1d] offset 26h))
+          unless max by (namespace, job) (max_over_time(replicatedlog_last_backup_timestamp_seconds[14d])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The last complete backup is {{ $value | humanizeDuration }} old"
+          summary: "{{ if eq $value 1.0 }}The log has no backup{{ else }}The last complete backup is {{ $value | humanizeDuration }} old{{ end }}"
           description: "Run replicated-log backup, and check its timer: docs/compliance/archives.md"
+
+      # A run that stores the new entries and then fails gives both metrics the same time.
+      - alert: ReplicatedLogBackupFails
+        expr: >-
+          max by (namespace, job) (replicatedlog_last_backup_failure_timestamp_seconds) > 0
+          unless max by (namespace, job) (replicatedlog_last_backup_timestamp_seconds)
+          > max by (namespace, job) (replicatedlog_last_backup_failure_timestamp_seconds)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup or its upload has failed"
+          description: "The output of replicated-log backup has the cause: docs/compliance/archives.md#run-it-regularly"
 
       - alert: ReplicatedLogAppendsRefused
         expr: sum by (instance, status) (rate(replicatedlog_appends_total{status=~"429|5.."}[5m])) > 0
@@ -196,13 +212,12 @@ groups:
           summary: "{{ $labels.instance }} answers appends with {{ $labels.status }}"
           description: "docs/reference/http-api.md#errors says what each status means"
 
-      # Senders drop events after most refusals, so one is enough. A counter appears with its first refusal, which increase() misses.
+      # Senders drop events after most refusals, so one is enough. With invalid=refuse, OTLP rejects single records of a request.
       - alert: ReplicatedLogIngestRefused
         expr: >-
           sum by (namespace, job, problem) (
             increase(replicatedlog_ingest_refused_total[15m]) > 0
-            or (replicatedlog_ingest_refused_total > 0 unless last_over_time(replicatedlog_ingest_refused_total[15m] offset 15m))
-            and on (namespace, job, instance) up offset 15m
+            or label_replace(increase(replicatedlog_ingest_invalid_events_total{outcome="rejected"}[15m]) > 0, "problem", "too-large", "", "")
           )
         labels: {severity: warning}
         annotations:

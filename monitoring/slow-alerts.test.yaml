@@ -14,30 +14,35 @@ tests:
         eval_time: 4h
         exp_samples: [{labels: '{instance="soon"}', value: 1}]
 
-  - name: backups have stopped before a restart, continue at another node, or have never run
+  - name: the node that served the last backup is gone, backups continue at another node, have never run, or the log is young
     interval: 5m
     input_series:
-      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="stopped", instance="a"}', values: 60x12 NaN NaN}
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="stopped", instance="a"}', values: 3600x12 stale}
       - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="moved", instance="a"}', values: 60x340}
       - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="moved", instance="b"}', values: 60+300x340}
-      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="never", instance="a"}', values: NaN NaN NaN}
-    promql_expr_test:
-      - expr: count by (namespace) (ALERTS{alertname="ReplicatedLogBackupOverdue", alertstate="firing"})
-        eval_time: 27h
-        exp_samples: [{labels: '{namespace="stopped"}', value: 1}]
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="never", instance="a"}', values: NaN _x330 NaN NaN NaN NaN NaN NaN}
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="young", instance="a"}', values: _x331 NaN NaN NaN NaN NaN NaN}
+    alert_rule_test:
+      - alertname: ReplicatedLogBackupOverdue
+        eval_time: 28h
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: stopped}
+            exp_annotations:
+              summary: The last complete backup is 1d 3h 0m 0s old
+              description: "Run replicated-log backup, and check its timer: docs/compliance/archives.md"
+          - exp_labels: {severity: warning, namespace: never}
+            exp_annotations:
+              summary: The log has no backup
+              description: "Run replicated-log backup, and check its timer: docs/compliance/archives.md"
 
-  - name: the evidence agrees, differs, cannot be verified, or its machine is gone
+  - name: one run stores its entries and then fails, and another failure is followed by a backup at another node
     interval: 5m
     input_series:
-      - {series: 'replicatedlog_evidence_status{instance="agrees"}', values: 0x360}
-      - {series: 'replicatedlog_evidence_timestamp_seconds{instance="agrees"}', values: 0x287 86400x72}
-      - {series: 'replicatedlog_evidence_status{instance="differs"}', values: 1x360}
-      - {series: 'replicatedlog_evidence_status{instance="fails"}', values: 3x360}
-      - {series: 'replicatedlog_evidence_timestamp_seconds{instance="gone"}', values: 0x12}
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="both", instance="a"}', values: 60x12}
+      - {series: 'replicatedlog_last_backup_failure_timestamp_seconds{namespace="both", instance="a"}', values: 60x12}
+      - {series: 'replicatedlog_last_backup_failure_timestamp_seconds{namespace="retried", instance="a"}', values: 60x12}
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="retried", instance="b"}', values: NaN 180x11}
     promql_expr_test:
-      - expr: count by (alertname, instance) (ALERTS{alertname=~"ReplicatedLogEvidence.*", alertstate="firing"})
-        eval_time: 29h
-        exp_samples:
-          - {labels: '{alertname="ReplicatedLogEvidenceDiffers", instance="differs"}', value: 1}
-          - {labels: '{alertname="ReplicatedLogEvidenceNotVerified", instance="fails"}', value: 1}
-          - {labels: '{alertname="ReplicatedLogEvidenceNotVerified", instance="gone"}', value: 1}
+      - expr: count by (namespace) (ALERTS{alertname="ReplicatedLogBackupFails", alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{namespace="both"}', value: 1}]

@@ -5,6 +5,8 @@ import static io.replicatedlog.metrics.ReplicationMeters.described;
 import io.replicatedlog.election.Leadership;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -21,6 +23,11 @@ public class ElectionMeters {
     private MetricRegistry registry;
 
     private final Map<Leadership.Outcome, Counter> counters = new EnumMap<>(Leadership.Outcome.class);
+
+    /** Creates this bean at startup, so that the first election is an increase from 0. */
+    void start(@Observes Startup startup) {
+        // Observing the event creates the bean.
+    }
 
     @PostConstruct
     void build() {

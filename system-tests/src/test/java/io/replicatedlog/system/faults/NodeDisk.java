@@ -3,6 +3,7 @@ package io.replicatedlog.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.Command;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A file system in memory for one node, which a test can fill. Not thread-safe. */
-final class NodeDisk implements AutoCloseable {
+public final class NodeDisk implements AutoCloseable {
 
     private static final String SIZE = "size=16g";
     private static final int MAX_SPARE_BYTES = 10_000_000;
@@ -25,7 +26,7 @@ final class NodeDisk implements AutoCloseable {
     }
 
     /** Empty if the machine does not allow mounts. */
-    static Optional<NodeDisk> mount(Path mountPoint) {
+    public static Optional<NodeDisk> mount(Path mountPoint) {
         try {
             Files.createDirectories(mountPoint);
         } catch (IOException e) {
@@ -36,12 +37,12 @@ final class NodeDisk implements AutoCloseable {
         return isMounted ? Optional.of(new NodeDisk(mountPoint)) : Optional.empty();
     }
 
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return Map.of("REPLICATEDLOG_DATA_DIRECTORY", mountPoint.resolve("data").toString());
     }
 
     /** Leaves almost no free space. */
-    void fill() {
+    public void fill() {
         try {
             FileStore store = Files.getFileStore(mountPoint);
             long spare = store.getBlockSize();
@@ -56,7 +57,15 @@ final class NodeDisk implements AutoCloseable {
         }
     }
 
-    void heal() {
+    /** Shrinks the disk of a node that writes nothing now. */
+    public void leaveFree(long bytes) {
+        File disk = mountPoint.toFile();
+        assertThat(resize("size=" + (disk.getTotalSpace() - disk.getFreeSpace() + bytes)))
+                .as("the disk has shrunk")
+                .isTrue();
+    }
+
+    public void heal() {
         assertThat(resize(SIZE)).as("the disk has free space again").isTrue();
     }
 

@@ -79,9 +79,7 @@ class AnyLanguageIT {
 
     @Test
     void shouldMissNoOrderThroughKillsAndDeliverAFailedOneAgain() throws IOException {
-        assumeTrue(
-                Command.succeeds("python3", "--version") && Command.succeeds("promtool", "--version"),
-                "needs python3 and promtool");
+        assumeTrue(Command.succeeds("python3", "--version"), "needs python3");
         String mail = script("""
                 message=$(cat)
                 [ "$message" != poison ] || [ -e fixed ] || exit 1
@@ -124,7 +122,7 @@ class AnyLanguageIT {
         assertThat(handled(shell)).doesNotContain("order-0 poison");
         cluster.start();
         primary = cluster.awaitPrimary();
-        assertFires("ReplicatedLogConsumerHasFailedEntries", awaitMetric("failed_entries", "mailer", "1.0"));
+        awaitMetric("failed_entries", "mailer", "1.0");
         assertThat(operate("consumers"))
                 .containsPattern("mailer .* 1 failed\n")
                 .containsPattern("report +order-\\* +- +\\d+ +0 +-");
@@ -304,35 +302,13 @@ class AnyLanguageIT {
                 .with("REPLICATEDLOG_TOKEN", cluster.tokens.named(name, roles));
     }
 
-    /** Returns the line of the metric. */
-    private String awaitMetric(String name, String consumer, String value) {
+    private void awaitMetric(String name, String consumer, String value) {
         String pattern = "replicatedlog_consumer_" + name + "\\{consumer=\"" + consumer + "\".* " + value;
-        return soon().until(
-                        () -> primary.admin()
-                                .get("/metrics?scope=application")
-                                .body()
-                                .lines()
-                                .filter(line -> line.matches(pattern))
-                                .collect(joining()),
-                        line -> !line.isEmpty());
-    }
-
-    /** Gives the shipped rules five minutes of a metric. */
-    private void assertFires(String alert, String metric) throws IOException {
-        String[] parts = metric.split(" ");
-        Path test = Files.writeString(folder.resolve("alert.yaml"), """
-                rule_files: [alerts.yaml]
-                tests:
-                  - interval: 1m
-                    input_series: [{series: '%s', values: '%sx5'}]
-                    promql_expr_test:
-                      - expr: count(ALERTS{alertname="%s", alertstate="firing"})
-                        eval_time: 5m
-                        exp_samples: [{labels: '{}', value: 1}]
-                """.formatted(parts[0], parts[1], alert));
-        Files.copy(Path.of("monitoring/alerts.yaml"), folder.resolve("alerts.yaml"));
-        assertThat(new Program("promtool", "test", "rules", test.toString()).output())
-                .contains("SUCCESS");
+        soon().until(() -> primary.admin()
+                .get("/metrics?scope=application")
+                .body()
+                .lines()
+                .anyMatch(line -> line.matches(pattern)));
     }
 
     private static ConditionFactory soon() {
