@@ -25,15 +25,9 @@ record AgeFile(Kind kind, long sinceMs, Age age) {
     /** The settings, named like the extensions of their files. */
     enum Kind {
         /** How long the bytes of erased messages stay. */
-        ERASE("erased messages"),
+        ERASE,
         /** The age below which no prune deletes an entry. */
-        KEEP("its entries");
-
-        private final String kept;
-
-        Kind(String kept) {
-            this.kept = kept;
-        }
+        KEEP
     }
 
     /** The file that counts; of two with the same time, the one with the longer age. Empty for a backup file. */
@@ -79,6 +73,7 @@ record AgeFile(Kind kind, long sinceMs, Age age) {
 
     /** Like {@code its entries for 7 years}. */
     String what() {
-        return kind.kept + (age.isForever() ? " " : " for ") + age.inWords();
+        String kept = kind == Kind.KEEP ? "its entries" : "erased messages";
+        return kept + (age.isForever() ? " " : " for ") + age.inWords();
     }
 }
