@@ -134,8 +134,8 @@ class ArchiveGuardsIT {
             runUnit(bucket, "");
             assertThat(allVersions(bucket)).contains("Main Street");
 
-            assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output())
-                    .contains("Removed erased messages from 1 part");
+            assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output(1))
+                    .contains("Removed erased messages from 1 part", "may remain: archive lacks a part");
 
             assertThat(allVersions(bucket)).contains("only in the bucket").doesNotContain("Main Street");
             assertThat(shell("grep -r 'Main Street' archive").output(1)).isEmpty();

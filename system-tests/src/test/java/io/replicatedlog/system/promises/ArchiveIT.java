@@ -186,7 +186,8 @@ class ArchiveIT {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> run(BACKUP, "backup archive/").contains("Removed erased messages from 1 part"));
 
-        assertThat(run("log-trimmer", "trim --archived archive/ --keep 1s")).contains("Deleted 2 entries");
+        assertThat(run("log-trimmer", "trim --archived archive/ --keep 1s"))
+                .contains("The log starts at offset " + primary.admin().end() + "\n");
     }
 
     @Test
