@@ -36,6 +36,9 @@ public enum Csv {
 
     private static final Pattern FORMULA = Pattern.compile("[\\s\\p{Z}\\p{Cf}]*+[-=+@\\uFF1D\\uFF0B\\uFF0D\\uFF20]");
 
+    /** Such a text gets an apostrophe if it is too long for a formula. */
+    private static final Pattern DIGITS = Pattern.compile("[0-9][0-9.,]*+");
+
     /** Some programs drop these characters or end the cell there. An override of the direction shows other text than there is. */
     private static final Pattern HIDDEN = Pattern.compile("[\\p{Cc}\\u202A-\\u202E\\u2066-\\u2069&&[^\\t\\r\\n]]");
 
@@ -79,6 +82,6 @@ public enum Csv {
             int end = Character.isLowSurrogate(shown.charAt(MAX_CELL_CHARS)) ? MAX_CELL_CHARS - 1 : MAX_CELL_CHARS;
             shown = shown.substring(0, end) + " (cut; " + cell.length() + " characters in all)";
         }
-        return FORMULA.matcher(shown).lookingAt() ? "'" + shown : shown;
+        return FORMULA.matcher(shown).lookingAt() || DIGITS.matcher(shown).matches() ? "'" + shown : shown;
     }
 }

@@ -51,6 +51,11 @@ class CsvTest {
     }
 
     @Test
+    void shouldKeepMoreDigitsThanAFormulaCanHave() {
+        assertThat(Csv.DECIMAL_POINT.row(cells("7".repeat(300)))).isEqualTo("\"'" + "7".repeat(300) + '"');
+    }
+
+    @Test
     void shouldUseSemicolonsWithADecimalComma() {
         assertThat(Csv.DECIMAL_COMMA.row(cells("12", "", "1,5", "a\nb"))).isEqualTo("12;;\"=\"\"1,5\"\"\";\"a\nb\"");
         assertThat(Csv.DECIMAL_COMMA.row(List.of(new Cell("12.50", true, 5)))).isEqualTo("12,50");
