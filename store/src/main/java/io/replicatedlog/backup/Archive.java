@@ -360,7 +360,8 @@ public final class Archive {
             if (found.isEmpty() && selection.includes(part)) {
                 read(part, selection.from(), selection.end(), (previousEpoch, records) -> {
                     for (long offset = records.first(); offset < records.end() && found.isEmpty(); offset++) {
-                        if (records.timestampAt(offset) >= selection.sinceMs()) {
+                        long timestamp = records.timestampAt(offset);
+                        if (timestamp >= selection.sinceMs() && timestamp < selection.untilMs()) {
                             found.add(records.headerAt(offset));
                         }
                     }

@@ -66,8 +66,18 @@ final class ArchiveSection {
                     + Instant.ofEpochMilli(archive.tail().lastMs()) + ", the time of its last entry, and not "
                     + Instant.ofEpochMilli(untilMs)
                     + ". If the log has later entries, they are missing: back up the log first, and then begin again");
+            return archive.end();
         }
-        return first.map(ArchiveSection::startOfAppend).orElse(archive.end());
+        long boundary = startOfAppend(first.get());
+        Optional<Entry> older = archive.first(new Archive.Selection(boundary, Long.MIN_VALUE, untilMs));
+        if (older.isPresent()) {
+            throw new IOException("A clock was wrong, so that time does not divide the entries: the one at offset "
+                    + boundary + " is of " + Instant.ofEpochMilli(first.get().timestamp()) + ", but the one at offset "
+                    + older.get().offset() + " of "
+                    + Instant.ofEpochMilli(older.get().timestamp())
+                    + ". Look at them with read --backup, and give --until an offset");
+        }
+        return boundary;
     }
 
     private static long startOfAppend(Entry entry) {

@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -254,12 +256,13 @@ public record Backups(
 
     /** Explains file system failures whose message is only a path. */
     public static String explain(Throwable e) {
-        if (e instanceof NoSuchFileException missing) {
-            return "No such file: " + missing.getFile();
-        }
-        if (e instanceof AccessDeniedException denied) {
-            return "Permission denied: " + denied.getFile();
-        }
-        return e.getMessage() == null || e.getMessage().isBlank() ? e.toString() : e.getMessage();
+        return switch (e) {
+            case NoSuchFileException missing -> "No such file: " + missing.getFile();
+            case AccessDeniedException denied -> "Permission denied: " + denied.getFile();
+            case FileAlreadyExistsException taken
+            when taken.getReason() == null -> "A file is in the way: " + taken.getMessage();
+            case NotDirectoryException file -> "Not a directory: " + file.getFile();
+            default -> e.getMessage() == null || e.getMessage().isBlank() ? e.toString() : e.getMessage();
+        };
     }
 }

@@ -37,6 +37,9 @@ public record Prune(Path directory, Cutoff cutoff, boolean isDryRun) {
                 .dropWhile(part -> part.end() <= before && !part.equals(archive.last()))
                 .toList();
         int count = archive.parts().size() - kept.size();
+        if (count > 0) {
+            Upload.requireUploaded(directory, kept.getFirst().from());
+        }
         String what = count + (count == 1 ? " part" : " parts") + " of " + directory + ", with "
                 + new Gap(archive.log(), archive.start(), kept.get(0).from()).entries() + ", all from before "
                 + Instant.ofEpochSecond(keptMs / 1_000 + 1);

@@ -21,11 +21,23 @@ record Rclone(Path directory, String folder) {
     /** The S3 error code of a server that has no versions, and so cannot list any. */
     private static final String NO_VERSIONS = "NotImplemented";
 
+    private static final String MODIFIED = "immutable file modified";
+
     private record Result(int status, String output) {}
 
     /** Uploads the files that the folder lacks, except dotfiles. Fails if another one differs. */
     void add(List<String> except) throws IOException {
-        require(run(except, "copy", "--immutable", "--checksum", "--exclude", ".*", "--exclude-from", "-", source()));
+        Result result =
+                run(except, "copy", "--immutable", "--checksum", "--exclude", ".*", "--exclude-from", "-", source());
+        Optional<String> differs =
+                result.output.lines().filter(line -> line.contains(MODIFIED)).findFirst();
+        if (result.status != 0 && differs.isPresent()) {
+            throw new IOException(
+                    "The upload to " + folder + " has found a file that differs from the local one. Run check on the"
+                            + " archive. If that passes, delete the file in the bucket, and otherwise download it. rclone says: "
+                            + differs.get());
+        }
+        require(result);
     }
 
     void overwrite(List<String> names) throws IOException {

@@ -22,6 +22,9 @@ final class Upload {
     /** Has the day on which the ages were last uploaded. A versioned bucket keeps each upload of them. */
     private static final String AGES_UPLOADED = ".ages-uploaded";
 
+    /** Has the offset below which the bucket has got all parts. */
+    private static final String UPLOADED = ".uploaded";
+
     private final Path directory;
     private final ArchiveWriter writer;
     private final Consumer<String> notes;
@@ -33,6 +36,7 @@ final class Upload {
         this.writer = writer;
         this.notes = notes;
         if (!hasFolder(directory)) {
+            writer.store(UPLOADED, List.of("0"));
             writer.store(FOLDER, List.of(PartFile.time(System.currentTimeMillis())));
         }
         String folder = ArchiveWriter.lines(directory.resolve(FOLDER)).getFirst();
@@ -44,6 +48,26 @@ final class Upload {
         return !ArchiveWriter.lines(directory.resolve(FOLDER)).isEmpty();
     }
 
+    /** @throws ArchiveException if the bucket may lack entries below this offset, so that their deletion would leave a gap there */
+    static void requireUploaded(Path directory, long end) throws IOException {
+        for (String line : ArchiveWriter.lines(directory.resolve(UPLOADED))) {
+            if (Long.parseLong(line) < end) {
+                throw new ArchiveException(
+                        "The entries from offset " + line + " on are not uploaded yet; nothing was deleted."
+                                + " Run backup --upload first. If you have stopped uploading, delete "
+                                + directory.resolve(UPLOADED));
+            }
+        }
+    }
+
+    private void noteUploaded() throws IOException {
+        List<String> end =
+                List.of(Long.toString(Archive.find(directory).map(Archive::end).orElse(0L)));
+        if (!ArchiveWriter.lines(directory.resolve(UPLOADED)).equals(end)) {
+            writer.store(UPLOADED, end);
+        }
+    }
+
     /** @return whether the bucket has all parts */
     boolean run(BackupRun run) throws IOException {
         List<PartFile> rewritten = PartList.REWRITTEN.read(directory);
@@ -53,6 +77,9 @@ final class Upload {
                 .toList();
         boolean hasNew = run.attempt(() -> bucket.add(names));
         boolean hasRewritten = run.attempt(() -> bucket.overwrite(names));
+        if (hasNew && hasRewritten) {
+            run.attempt(this::noteUploaded);
+        }
         if (hasNew) {
             uploadAges();
         }

@@ -308,6 +308,20 @@ class ArchiveTest {
     }
 
     @Test
+    void shouldRejectATimeThatAWrongClockHasMadeAmbiguous() throws IOException {
+        Path jumped = folder.resolve("jumped");
+        List<Entry> entries = LongStream.range(0, 3)
+                .mapToObj(offset -> new Entry(offset, 1, offset == 1 ? 400 * DAY_MS : offset, "", "m"))
+                .toList();
+        SampleArchive.add(jumped, UUID.randomUUID(), entries, Long.MAX_VALUE);
+        Range untilToday = new Range(OptionalLong.empty(), OptionalLong.empty(), OptionalLong.of(DAY_MS));
+
+        assertThatThrownBy(() -> tasks.restore(jumped, untilToday, folder.resolve("none"), null))
+                .hasMessageContainingAll("at offset 1 is of 1971", "at offset 2 of 1970", "give --until an offset");
+        assertThat(folder.resolve("none")).doesNotExist();
+    }
+
+    @Test
     void shouldKeepRestoredFilesPrivateFromTheirCreationOn() throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
         List<String> seen = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.syntax.Age;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +104,9 @@ class UploadTest extends BackupsOfANode {
         Files.writeString(large, "damage ".repeat(10_000));
         addSmallParts(Merge.MIN_PARTS);
 
-        assertThatThrownBy(this::backUp).hasMessageContaining("The upload to");
+        assertThatThrownBy(this::backUp)
+                .hasMessageContainingAll(
+                        "The upload to", "Run check", large.getFileName().toString());
 
         assertThat(node.results).endsWith("failed=true");
         assertThat(bucket.parts()).contains(small.name());
@@ -123,6 +126,23 @@ class UploadTest extends BackupsOfANode {
         upload = Optional.of(bucket.remote("s3"));
 
         assertThatThrownBy(this::backUp).hasMessageContaining("was deleted before its upload");
+    }
+
+    @Test
+    void shouldPruneNoPartThatTheBucketLacks() throws IOException {
+        upload = Optional.of(bucket.remote("s3"));
+        append("s", "uploaded");
+        backUp();
+        addSmallParts(2);
+        Prune all = new Prune(archive, new Cutoff(Age.of("0s"), Long.MAX_VALUE, true), false);
+
+        assertThatThrownBy(() -> tasks.prune(all, question -> true))
+                .hasMessageContaining("from offset 1 on are not uploaded yet");
+        assertThat(parts()).hasSize(3);
+
+        backUp();
+        tasks.prune(all, question -> true);
+        assertThat(parts()).hasSize(1);
     }
 
     private void uploadAndErase(String api) throws IOException {

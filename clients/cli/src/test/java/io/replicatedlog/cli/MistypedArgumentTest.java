@@ -108,6 +108,7 @@ class MistypedArgumentTest {
             new Row("backup", "@diary", "not a backup"),
             new Row("backup", "@data", "is a folder"),
             new Row("backup", "@diary/", "is not a directory"),
+            new Row("backup", "@diary/archive/", "A file is in the way"),
             new Row("copy", "@backup @data", "is a folder"),
             new Row("copy", "@backup @diary", "is not a directory"),
             new Row("copy", "@data @new", "has no part"),
