@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /**
  * Divides an entry that exceeds the limit of a message into entries of the form {@code {"pieceOf":ID,"piece":1,"pieces":2,"text":…}}.
@@ -17,7 +18,7 @@ final class Pieces {
     private static final byte[] END = "\"}".getBytes(US_ASCII);
 
     private static final int FRAME_BYTES =
-            START.formatted("x".repeat(Digest.CHARS), Integer.MAX_VALUE, Integer.MAX_VALUE)
+            String.format(Locale.ROOT, START, "x".repeat(Digest.CHARS), Integer.MAX_VALUE, Integer.MAX_VALUE)
                             .length()
                     + END.length;
 
@@ -55,7 +56,7 @@ final class Pieces {
         int at = from;
         for (int piece = 1; piece <= pieces; piece++) {
             int end = endOfPiece(text, at, until);
-            byte[] start = START.formatted(id, piece, pieces).getBytes(US_ASCII);
+            byte[] start = String.format(Locale.ROOT, START, id, piece, pieces).getBytes(US_ASCII);
             byte[] quoted = JsonStringEncoder.getInstance().quoteAsUTF8(new String(text, at, end - at, UTF_8));
             byte[] entry = ByteBuffer.allocate(start.length + quoted.length + END.length)
                     .put(start)
