@@ -152,6 +152,8 @@ class ReplicatedLogNodeTest {
         for (int i = 0; i < laterEntries; i++) {
             append("later", 1, OptionalInt.empty());
         }
+        node.storage().committed().raise(node.storage().log().end());
+        node.ages().observe();
         time.advance(laterMs);
 
         node.intake().append(keyed, OptionalInt.empty());

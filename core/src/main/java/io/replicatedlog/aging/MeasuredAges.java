@@ -64,6 +64,11 @@ public final class MeasuredAges {
         return now().olderThan(ageMs);
     }
 
+    /** The age that an entry has reached; 0 if it is unknown. */
+    public long ageMs(long offset) {
+        return now().ageMs(offset);
+    }
+
     /** Starts to measure the entries that were committed since the last call. Call it regularly, on primaries and secondaries. */
     public void observe() {
         if (unlessDamaged(() -> Optional.of(noteCommitted())).orElse(false)) {

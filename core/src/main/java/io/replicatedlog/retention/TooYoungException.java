@@ -8,9 +8,10 @@ public final class TooYoungException extends ReplicatedLogException {
 
     private final long allowed;
 
-    TooYoungException(String setting, long before, long allowed) {
+    TooYoungException(String setting, long before, long allowed, long ageMs) {
         super("The log cannot be trimmed up to offset " + before + ": " + setting + " keeps the entries from offset "
-                + allowed + " on, which is the highest offset that a trim may name. Nothing was deleted");
+                + allowed + " on, which is the highest offset that a trim may name. The nodes have measured an age of "
+                + ageMs / 1_000 + " s for that entry. Nothing was deleted");
         this.allowed = allowed;
     }
 

@@ -72,7 +72,11 @@ public final class TrimRequests {
         }
         long allowed = age.allowed(before);
         if (allowed < before) {
-            throw new TooYoungException(age.keep().map(Keep::describe).orElseThrow(), before, allowed);
+            throw new TooYoungException(
+                    age.keep().map(Keep::describe).orElseThrow(),
+                    before,
+                    allowed,
+                    age.ages().ageMs(allowed));
         }
         return new Checked(logId, log.start(), before);
     }

@@ -108,6 +108,6 @@ class AgingNodeTest extends LoneNode {
     }
 
     private long ageMs(long offset) {
-        return node.ages().reading(new UUID(0, 0)).orElseThrow().ages().ageMs(offset);
+        return node.ages().ageMs(offset);
     }
 }

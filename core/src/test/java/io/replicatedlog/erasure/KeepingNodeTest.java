@@ -126,6 +126,7 @@ class KeepingNodeTest extends LoneNode {
         time.advance(20_000);
 
         assertAllowedOnly(0, 1);
+        assertThatThrownBy(() -> trim(1)).hasMessageFindingMatch("measured an age of 2[0-5] s");
         assertThat(node.storage().log().start()).isZero();
     }
 
