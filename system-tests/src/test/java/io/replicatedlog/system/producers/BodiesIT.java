@@ -105,6 +105,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/internal/channel/acknowledgements",
             "/api/v1/internal/channel/batches",
             "/api/v1/internal/read-index",
+            "/api/v1/backup/result",
             "/api/test/clean");
 
     private static LibertyNode other;
