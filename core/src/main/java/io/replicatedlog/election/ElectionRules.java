@@ -664,7 +664,8 @@ final class ElectionRules {
     /**
      * Returns whether this candidate still claims its epoch. Without a limit, a long copy would keep a node with the whole log from taking
      * over. The limit grows with the time of its own vote, because the other votes and the start of the epoch take as long on similar
-     * disks. The wait for its own vote ends once it is {@linkplain #isOutpaced outpaced}.
+     * disks. The wait for its own vote ends once it is {@linkplain #isOutpaced outpaced}, unless it has its votes by then: its
+     * voters' disks may have turned as slow since their last reports.
      *
      * <p>A candidate that cannot win holds off no rival. Example: an operator keeps promoting B in a new cluster, whose log only A can create.
      * Nor does one that must copy the log of a node to which its large packets fail.
@@ -676,7 +677,7 @@ final class ElectionRules {
                     && source.filter(its -> facts.peers().of(its).failures() > 0)
                             .isEmpty()
                     && clock.nowMs() < candidate.claimsUntilMs()
-                    && (candidate.isRequested() || !isOutpaced());
+                    && (candidate.isRequested() || candidate.election().isDecided() || !isOutpaced());
         }
         return state instanceof StoringVote storing && (storing.isRequested() || !isOutpaced());
     }
