@@ -57,7 +57,7 @@ class TenantsIT {
             DELETE /cluster/nodes?url=x | | 403
             POST /trim | {'before':ACME_ENTRY,'dryRun':true} | 403
             GET /backup | | 403 admin
-            GET /ages | | 403 admin
+            GET /ages | | 403
             POST /backup/result?before=0 | | 403
             GET /messages | | 403 admin
             HEAD /messages | | 403
