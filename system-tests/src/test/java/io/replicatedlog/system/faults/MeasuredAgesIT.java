@@ -43,8 +43,8 @@ class MeasuredAgesIT {
             cluster.start();
             Member primary = cluster.awaitPrimary();
             long appendedNs = System.nanoTime();
-            assertThat(appendWithKey(primary).offset()).isZero();
-            patiently().until(() -> reading(primary).ages().ageMs(0) > 5_000);
+            long offset = appendWithKey(primary).offset();
+            patiently().until(() -> reading(primary).ages().ageMs(offset) > 5_000);
 
             Member replaced = cluster.members.get(primary.equals(cluster.members.getLast()) ? 1 : 2);
             replaced.node().kill();
@@ -52,21 +52,23 @@ class MeasuredAgesIT {
             replaced.node().launch();
             patiently().untilAsserted(() -> {
                 AgeReading learned = reading(replaced);
-                assertThat(learned.ages().ageMs(0)).isGreaterThan(learned.uptimeMs() + 5_000);
+                assertThat(learned.ages().ageMs(offset)).isGreaterThan(learned.uptimeMs() + 5_000);
             });
 
-            long beforeMs = reading(replaced).ages().ageMs(0);
+            long beforeMs = reading(replaced).ages().ageMs(offset);
             cluster.members.forEach(member -> member.node().stop());
             clock.jump(ERROR.toSeconds());
             cluster.members.forEach(member -> member.node().configure(clock.environment()));
             cluster.start();
 
-            assertThat(reading(cluster.awaitPrimary()).ages().ageMs(0))
+            assertThat(reading(cluster.awaitPrimary()).ages().ageMs(offset))
                     .isBetween(
                             beforeMs - 1_000,
                             Duration.ofNanos(System.nanoTime() - appendedNs).toMillis());
-            assertThat(appendWithKey(replaced).offset()).as("a retry").isZero();
-            assertThat(cluster.command("trim 1 --yes", "log-admin").output(1)).contains("replicatedlog.keep=1d keeps");
+            assertThat(appendWithKey(replaced).offset()).as("a retry").isEqualTo(offset);
+            assertThat(cluster.command("trim " + (offset + 1) + " --yes", "log-admin")
+                            .output(1))
+                    .contains("replicatedlog.keep=1d keeps");
         }
     }
 
