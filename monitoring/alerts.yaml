@@ -257,6 +257,15 @@ groups:
           summary: "{{ $labels.instance }} cannot save or read its index of streams or keys"
           description: "No message is lost, but requests for streams or with an Idempotency-Key fail, or will soon. The log file has the cause: docs/operate/troubleshooting.md#messages-of-nodes"
 
+      # With automatic failover, such a primary hands over within seconds if it can.
+      - alert: ReplicatedLogPrimaryIndexFailing
+        expr: replicatedlog_stream_index_failing == 1 and on (namespace, job, instance) replicatedlog_primary == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The index of the primary {{ $labels.instance }} fails, and no other node takes over"
+          description: "Appends with an Idempotency-Key or a condition are rejected, or soon will be. The log file has the cause: docs/operate/troubleshooting.md#messages-of-nodes"
+
       - alert: ReplicatedLogCertificateExpires
         expr: replicatedlog_certificate_remaining_seconds < 14 * 24 * 3600
         for: 10m

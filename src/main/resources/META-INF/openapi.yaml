@@ -2381,6 +2381,9 @@ components:
           type: integer
           format: int64
           description: The time for which entries have waited without any progress towards a commit; absent for the first seconds
+        indexFails:
+          type: boolean
+          description: Present while an index fails, so that appends with a key or a condition are rejected, or soon will be
         storage: { $ref: "#/components/schemas/Storage" }
         protect:
           type: array

@@ -22,6 +22,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.primary.Admission;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.Backlog;
@@ -46,6 +47,7 @@ import io.replicatedlog.reading.WholeLog;
 import io.replicatedlog.retention.MinimumAge;
 import io.replicatedlog.retention.Retention;
 import io.replicatedlog.retention.TrimRequests;
+import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
@@ -183,6 +185,11 @@ public final class ReplicatedLogNode {
             return IndexLimits.DEFAULT;
         }
 
+        /** The bytes of uncommitted entries that a primary always admits. */
+        default long backlogBytes() {
+            return Backlog.BATCH_BYTES;
+        }
+
         default SummaryLimits summaryLimits() {
             return SummaryLimits.DEFAULT;
         }
@@ -308,6 +315,7 @@ public final class ReplicatedLogNode {
                 heartbeat -> replication().onHeartbeat(heartbeat));
         replication = newReplication(connections);
         backlog = new Backlog(
+                stores.backlogBytes(),
                 primaryLog,
                 () -> 1 + replication.followers() >= Quorum.majority(pending.nodes()),
                 runtime.scheduler(),
@@ -571,6 +579,8 @@ public final class ReplicatedLogNode {
                         liveness::failure,
                         storage::hasRoom,
                         () -> storage.divergence().cause().isPresent(),
+                        this::hasFailingIndex,
+                        backlog::isOverrun,
                         ids,
                         replica,
                         primaryLog,
@@ -708,9 +718,14 @@ public final class ReplicatedLogNode {
         return primaryLog;
     }
 
-    /** Admits requests to the primary's log. */
-    public Backlog backlog() {
-        return backlog;
+    /** Returns whether the index of streams or that of idempotency keys fails, so that a primary rejects some appends, or soon will. */
+    public boolean hasFailingIndex() {
+        return streams.isIndexFailing() || primaryLog.isKeyIndexFailing();
+    }
+
+    /** Admits the requests of clients to {@link #intake}. */
+    public Admission admission(HeapBudget heap) {
+        return new Admission(backlog, heap, runtime.threads().disk());
     }
 
     /** The appends that wait for other nodes. */

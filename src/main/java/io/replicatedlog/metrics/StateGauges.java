@@ -3,6 +3,7 @@ package io.replicatedlog.metrics;
 import static io.replicatedlog.metrics.ReplicationMeters.described;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 
+import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.channel.Channels;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Health;
@@ -95,6 +96,9 @@ public class StateGauges {
     private ReadOnlyMode readOnlyMode;
 
     @Inject
+    private ReplicatedLogNode node;
+
+    @Inject
     private PrimaryLog primaryLog;
 
     @Inject
@@ -165,7 +169,7 @@ public class StateGauges {
         gauge(
                 "replicatedlog.stream.index.failing",
                 "1 while the index of streams or of idempotency keys cannot be saved or read",
-                () -> streams.isIndexFailing() || primaryLog.isKeyIndexFailing() ? 1 : 0);
+                () -> node.hasFailingIndex() ? 1 : 0);
         gauge(
                 "replicatedlog.certificate.remaining.seconds",
                 "The time until this node's TLS certificate expires; NaN without TLS",

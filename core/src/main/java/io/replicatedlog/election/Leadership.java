@@ -162,6 +162,7 @@ public final class Leadership implements Replica.Listener {
      *
      * @param livenessFailure the reason of a failed liveness check: such a node starts no election; empty if the node
      *     is healthy
+     * @param isOverrun whether appends are rejected because too much waits for a majority
      */
     public record Parts(
             Log log,
@@ -170,6 +171,8 @@ public final class Leadership implements Replica.Listener {
             Supplier<Optional<String>> livenessFailure,
             BooleanSupplier hasRoom,
             BooleanSupplier isDiverged,
+            BooleanSupplier hasFailingIndex,
+            BooleanSupplier isOverrun,
             NodeIds ids,
             Replica replica,
             PrimaryLog primaryLog,

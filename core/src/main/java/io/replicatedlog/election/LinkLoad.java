@@ -10,7 +10,7 @@ import java.util.Deque;
 
 /**
  * The primary's round trips under a load of large batches. Pings queue behind those on any link, and then say nothing. But if the batches
- * are slow while the backlog keeps growing, this link cannot carry the load, and another one may. Their time then counts instead.
+ * are slow while the backlog keeps growing, or appends are rejected to keep it from that, this link cannot carry the load, and another one may. Their time then counts instead.
  *
  * <p>Not thread-safe: guarded by the monitor of {@link Tenure}.
  */
@@ -38,6 +38,7 @@ final class LinkLoad {
 
     private final Deque<Tick> waiting = new ArrayDeque<>();
 
+    /** Also while only rejections keep the backlog from growing. */
     private boolean isGrowing;
 
     private record Tick(long atMs, long end, long bytes, long backlogBytes) {}
@@ -55,8 +56,8 @@ final class LinkLoad {
                 peers.others().stream().filter(peers::responds).mapToLong(this::onLinkMs));
         bulk.add(
                 nowMs,
-                peers.others().stream().anyMatch(other -> parts.replication().bulkMs(other) > 0) ? 100 : 0);
-        isGrowing = isGrowing(nowMs, acknowledged);
+                peers.receivers().stream().anyMatch(other -> parts.replication().bulkMs(other) > 0) ? 100 : 0);
+        isGrowing = isGrowing(nowMs, acknowledged) || parts.isOverrun().getAsBoolean();
         overrun.add(nowMs, isGrowing && isMoving && batchMs >= SLOW_BATCH_MS ? Math.min(batchMs, MAX_SAMPLE_MS) : 0);
     }
 

@@ -13,6 +13,9 @@ import java.util.Set;
 /** Measures this node, and writes its {@link NodeReport}. Thread-safe: its own monitor guards the measurements, and nothing else. */
 final class OwnReport {
 
+    /** Some failures of an index show only on the primary. Two such nodes must not keep passing the leadership back. */
+    private static final long IMPAIRED_MS = 600_000;
+
     private final Leadership.Settings settings;
     private final Leadership.Parts parts;
     private final Peers peers;
@@ -21,6 +24,7 @@ final class OwnReport {
     private final RecentTimes process = new RecentTimes();
 
     private volatile long dueMs = Long.MAX_VALUE / 2;
+    private volatile long impairedMs = Clock.LONG_AGO;
     private long sampledMs = Long.MIN_VALUE;
 
     OwnReport(Leadership.Settings settings, Leadership.Parts parts, Peers peers, Clock clock) {
@@ -36,6 +40,9 @@ final class OwnReport {
         boolean isBehind = parts.primaryLog().currentEpoch().isEmpty()
                 && parts.replica().status().lag().orElse(0) > 0;
         sample(parts.replica().fsyncs().last(), isBehind);
+        if (parts.hasFailingIndex().getAsBoolean()) {
+            impairedMs = clock.nowMs();
+        }
         try {
             tick.run();
         } finally {
@@ -73,6 +80,7 @@ final class OwnReport {
                     parts.livenessFailure().get().isPresent()
                             || !own.isComplete()
                             || parts.isDiverged().getAsBoolean();
+                case IMPAIRED -> clock.nowMs() - impairedMs < IMPAIRED_MS;
                 case YIELDING -> yields;
                 case STORING -> parts.replica().work().isUnderWay();
                 case WITHOUT_PRIMARY -> !hasPrimary;

@@ -1,17 +1,21 @@
 package io.replicatedlog.election;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NodeReport.Flag;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A primary leads only while it makes progress. If entries wait, or no majority follows it, and the offset that a majority has
- * acknowledged stands still, it steps down, whatever the cause. Two things delay that:
+ * acknowledged stands still, it steps down, whatever the cause. Three things delay that:
  *
  * <ul>
  *   <li>The secondaries report that the entries are on their way, over a thin link or onto a slow disk. Even that wait has a limit.
+ *   <li>A secondary that the majority needs is catching up with that offset, which was reached with a node that has failed since.
  *   <li>No other member is known that could do better, as when this one is cut off. The primary then stays, and says that it commits nothing.
  * </ul>
  *
@@ -42,6 +46,9 @@ final class Standstill {
     private long onTheWayMs;
 
     private long tickMs;
+
+    /** What each other member had acknowledged at the last tick. */
+    private Map<Member, Long> held = Map.of();
 
     Standstill(Leadership.Settings settings, Leadership.Parts parts, Peers peers, long nowMs) {
         this.parts = parts;
@@ -84,7 +91,10 @@ final class Standstill {
                         && parts.primaryLog().held(other) >= done)
                 .toList();
         boolean isIdle = !entriesWait && parts.primaryLog().isEstablished() && finished.size() >= needed;
-        if (hasMoved || isIdle || others.stream().noneMatch(this::mayDoBetter)) {
+        if (isCatchingUp(others, needed)
+                || hasMoved
+                || isIdle
+                || others.stream().noneMatch(this::mayDoBetter)) {
             excusedMs = nowMs;
         }
         if (others.stream()
@@ -94,6 +104,25 @@ final class Standstill {
             onTheWayMs = nowMs;
         }
         return nowMs - Math.max(excusedMs, onTheWayMs) >= limitMs || nowMs - excusedMs >= LIMITS_ON_THE_WAY * limitMs;
+    }
+
+    /**
+     * Returns whether the last of the healthy secondaries that a majority needs is behind, and has come closer since the last tick.
+     * That is no excuse if the others could do without this node.
+     */
+    private boolean isCatchingUp(List<Member> others, int needed) {
+        Map<Member, Long> before = held;
+        held = others.stream().collect(toMap(other -> other, parts.primaryLog()::held));
+        return needed > 0
+                && others.stream().noneMatch(other -> peers.reports(other, NodeReport::canLead))
+                && others.stream()
+                        .filter(parts.replication()::isHealthy)
+                        .sorted(Comparator.comparing(held::get, Comparator.reverseOrder()))
+                        .skip(needed - 1)
+                        .findFirst()
+                        .filter(last ->
+                                held.get(last) > before.getOrDefault(last, 0L) && held.get(last) <= acknowledged)
+                        .isPresent();
     }
 
     private boolean follows(Member member) {

@@ -26,7 +26,7 @@ import java.util.logging.Logger;
  *
  * <ol>
  *   <li>It makes no progress ({@link Standstill}). It steps down, and the others elect one of themselves.
- *   <li>Its disk is full, a majority cannot call it, it stays far slower than the others ({@link SlowPrimary}), or its process stops. It
+ *   <li>Its disk is full, one of its indexes fails, a majority cannot call it, it stays far slower than the others ({@link SlowPrimary}), or its process stops. It
  *       transfers its leadership to the {@link #successor}.
  * </ol>
  *
@@ -60,6 +60,9 @@ final class Tenure {
     private long earlierEnd;
 
     private boolean isStalled;
+
+    /** The looks in a row at which an index has failed. A short failure passes, or shows in the reports of the others too. */
+    private int failingLooks;
 
     /** A decision to leave office. */
     sealed interface Verdict {}
@@ -129,9 +132,10 @@ final class Tenure {
         lookedMs = nowMs;
         earlierEnd = lastEnd;
         lastEnd = parts.log().end();
+        failingLooks = parts.hasFailingIndex().getAsBoolean() ? failingLooks + 1 : 0;
         boolean isReady =
                 parts.primaryLog().isEstablished() && nowMs - quietSinceMs >= QUIET_PERIODS * settings.pingMs();
-        return isReady ? ifUnreachable().or(this::ifFull).or(this::ifSlow) : Optional.empty();
+        return isReady ? ifUnreachable().or(this::ifFull).or(this::ifImpaired).or(this::ifSlow) : Optional.empty();
     }
 
     private Optional<Verdict> ifUnreachable() {
@@ -151,6 +155,11 @@ final class Tenure {
                 .map(to -> new Transfer(to, "its disk is full", false));
     }
 
+    private Optional<Verdict> ifImpaired() {
+        return successor(member -> failingLooks > QUIET_PERIODS && canLead(member) && !isImpaired(member))
+                .map(to -> new Transfer(to, "its index of streams or idempotency keys fails", false));
+    }
+
     /** Behind a link that cannot carry the load, no secondary catches up until the transfer stops the appends. */
     private Optional<Verdict> ifSlow() {
         NodeSpeeds speeds = speeds();
@@ -162,6 +171,7 @@ final class Tenure {
         Optional<Verdict> transfer = slow.filter(
                         any -> mayGo && !parts.log().holds().isInUse())
                 .flatMap(self -> successor(member -> canLead(member)
+                                && !isImpaired(member)
                                 && speeds.isQuickerThan(self, member)
                                 && (hasCaughtUp(member) || isFarBehind || self.cause() == SlowNode.Cause.NETWORK))
                         .map(to -> new Transfer(to, self.describe(), true)));
@@ -171,13 +181,14 @@ final class Tenure {
 
     /**
      * The one choice of a successor, among the healthy followers that meet a condition. In this order, it prefers one that has room and
-     * reaches a majority, has caught up, has not just failed as the primary, is quick, and holds most of the log.
+     * reaches a majority, has working indexes, has caught up, has not just failed as the primary, is quick, and holds most of the log.
      */
     synchronized Optional<Member> successor(Predicate<Member> condition) {
         return peers.others().stream()
                 .filter(parts.replication()::isHealthyFollower)
                 .filter(condition)
                 .max(Comparator.comparing(this::canLead)
+                        .thenComparing(member -> !isImpaired(member))
                         .thenComparing(this::hasCaughtUp)
                         .thenComparing(member -> !peers.reports(member, report -> report.has(Flag.YIELDING)))
                         .thenComparing(speeds()::isQuick)
@@ -186,6 +197,10 @@ final class Tenure {
 
     private boolean canLead(Member member) {
         return peers.reports(member, NodeReport::canLead);
+    }
+
+    private boolean isImpaired(Member member) {
+        return peers.reports(member, report -> report.has(Flag.IMPAIRED));
     }
 
     private boolean hasCaughtUp(Member member) {

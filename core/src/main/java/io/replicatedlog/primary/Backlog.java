@@ -29,21 +29,28 @@ import java.util.function.BooleanSupplier;
  */
 public final class Backlog {
 
-    static final long SMALL_BYTES = 16 << 10;
-    static final long MIN_WINDOW_BYTES = 1 << 20;
-    static final long PATIENCE_MS = 5_000;
+    /** The default of {@link #minWindowBytes}. */
+    public static final long BATCH_BYTES = 1 << 20;
+
+    private static final long PATIENCE_MS = 5_000;
+
+    /** A request is small up to this fraction of the smallest window. */
+    private static final long SMALL_PER_WINDOW = 64;
 
     private static final long WINDOW_MS = 500;
 
     /** A request waits this long even with a shorter timeout, which only limits the wait for its write concern. */
     private static final long MIN_PATIENCE_MS = 500;
 
-    /** A waiting request yields to smaller ones that arrive up to a millisecond later for each so many bytes, and at most so long. */
-    private static final long BYTES_PER_MS = 256;
+    /** A waiting request yields to smaller ones that arrive later, by up to this time for the size of the smallest window. */
+    private static final long YIELD_MS = 4_096;
 
-    private static final long MAX_YIELD_MS = PATIENCE_MS - 1_000;
+    /** It yields to none that arrives this close to the end of its patience. */
+    private static final long LAST_TURN_MS = 1_000;
+
     private static final long LOOK_MS = 50;
 
+    private final long minWindowBytes;
     private final PrimaryLog primary;
     private final BooleanSupplier canCommit;
     private final Scheduler scheduler;
@@ -65,11 +72,12 @@ public final class Backlog {
     private long smallBytes;
     private long committedBytes;
     private volatile boolean isLooking;
+    private volatile long rejectedMs = Clock.LONG_AGO;
 
     private record Commit(long atMs, long bytes) {}
 
     /** The admission of one request. */
-    public final class Ticket {
+    final class Ticket {
         private final long size;
         private final long sinceMs;
         private final long patienceMs;
@@ -85,27 +93,32 @@ public final class Backlog {
         }
 
         private long rank() {
-            return sinceMs + Math.min(MAX_YIELD_MS, size / BYTES_PER_MS);
+            return sinceMs + Math.min(patienceMs - LAST_TURN_MS, size * YIELD_MS / minWindowBytes);
         }
 
         /** Completes when the request may be written, perhaps on a thread that must not wait. Fails if it is rejected. */
-        public CompletionStage<Void> admitted() {
+        CompletionStage<Void> admitted() {
             return admitted;
         }
 
-        public boolean isAdmitted() {
+        boolean isAdmitted() {
             return admitted.isDone() && !admitted.isCompletedExceptionally();
         }
 
         /** Call it once after the admission, also if nothing was stored. */
-        public void done(boolean isStored) {
+        void done(boolean isStored) {
             Backlog.this.done(this, isStored);
             moved();
         }
     }
 
-    /** @param canCommit false while a majority is missing; an operator's lower quorum then lets the backlog grow */
-    public Backlog(PrimaryLog primary, BooleanSupplier canCommit, Scheduler scheduler, Clock clock) {
+    /**
+     * @param minWindowBytes may always be uncommitted
+     * @param canCommit false while a majority is missing; an operator's lower quorum then lets the backlog grow
+     */
+    public Backlog(
+            long minWindowBytes, PrimaryLog primary, BooleanSupplier canCommit, Scheduler scheduler, Clock clock) {
+        this.minWindowBytes = minWindowBytes;
         this.primary = primary;
         this.canCommit = canCommit;
         this.scheduler = scheduler;
@@ -113,8 +126,12 @@ public final class Backlog {
     }
 
     /** Returns whether a request of this size needs a ticket. */
-    public static boolean counts(long size, boolean waitsForMajority) {
-        return size > SMALL_BYTES || !waitsForMajority;
+    boolean counts(long size, boolean waitsForMajority) {
+        return !isSmall(size) || !waitsForMajority;
+    }
+
+    private boolean isSmall(long size) {
+        return size <= minWindowBytes / SMALL_PER_WINDOW;
     }
 
     /**
@@ -122,7 +139,7 @@ public final class Backlog {
      * @param timeoutMs of the request
      * @param mayWait asked only if the request must wait; with false it is rejected at once
      */
-    public Ticket enter(long size, long timeoutMs, BooleanSupplier mayWait) {
+    Ticket enter(long size, long timeoutMs, BooleanSupplier mayWait) {
         Ticket ticket = new Ticket(size, clock.nowMs(), Math.max(MIN_PATIENCE_MS, Math.min(PATIENCE_MS, timeoutMs)));
         if (tryAdmit(ticket, false) || !canCommit.getAsBoolean() && tryAdmit(ticket, true)) {
             ticket.admitted.complete(null);
@@ -130,14 +147,14 @@ public final class Backlog {
             enqueue(ticket);
             moved();
         } else {
-            ticket.admitted.completeExceptionally(refusal());
+            reject(ticket);
         }
         return ticket;
     }
 
     private synchronized boolean tryAdmit(Ticket ticket, boolean isUnlimited) {
         release();
-        return (waiting.isEmpty() || ticket.size <= SMALL_BYTES || isUnlimited) && admit(ticket, isUnlimited);
+        return (waiting.isEmpty() || isSmall(ticket.size) || isUnlimited) && admit(ticket, isUnlimited);
     }
 
     private synchronized void enqueue(Ticket ticket) {
@@ -149,9 +166,8 @@ public final class Backlog {
     }
 
     private boolean admit(Ticket ticket, boolean isUnlimited) {
-        long window = Math.max(MIN_WINDOW_BYTES, committedBytes);
-        boolean isSmall = ticket.size <= SMALL_BYTES;
-        if (!isUnlimited && (isSmall ? smallBytes : bytes) >= window) {
+        long window = Math.max(minWindowBytes, committedBytes);
+        if (!isUnlimited && (isSmall(ticket.size) ? smallBytes : bytes) >= window) {
             return false;
         }
         count(ticket, 1);
@@ -160,7 +176,7 @@ public final class Backlog {
 
     private void count(Ticket ticket, int sign) {
         bytes = bytes + sign * ticket.size;
-        smallBytes += ticket.size <= SMALL_BYTES ? sign * ticket.size : 0;
+        smallBytes += isSmall(ticket.size) ? sign * ticket.size : 0;
     }
 
     private synchronized void done(Ticket ticket, boolean isStored) {
@@ -174,8 +190,13 @@ public final class Backlog {
     }
 
     /** Returns whether requests wait, or did a moment ago. */
-    public boolean hasQueue() {
+    boolean hasQueue() {
         return isLooking;
+    }
+
+    /** Returns whether requests wait, and one was rejected lately. More is offered than the cluster takes then, although no backlog grows. */
+    public boolean isOverrun() {
+        return isLooking && clock.nowMs() - rejectedMs < PATIENCE_MS;
     }
 
     /** Call it when more entries may be committed. */
@@ -217,7 +238,7 @@ public final class Backlog {
 
     private void look() {
         takeAdmitted(!canCommit.getAsBoolean()).forEach(ticket -> ticket.admitted.complete(null));
-        takeOverdue().forEach(ticket -> ticket.admitted.completeExceptionally(refusal()));
+        takeOverdue().forEach(this::reject);
     }
 
     private synchronized List<Ticket> takeOverdue() {
@@ -231,10 +252,11 @@ public final class Backlog {
         return overdue;
     }
 
-    private RequestRefusedException refusal() {
-        return new RequestRefusedException(
+    private void reject(Ticket ticket) {
+        rejectedMs = clock.nowMs();
+        ticket.admitted.completeExceptionally(new RequestRefusedException(
                 Reason.TOO_MANY_WAITING,
                 "The nodes cannot store appends as fast as they arrive, and " + (bytes >> 10)
-                        + " kB wait for a majority; try again in a moment");
+                        + " kB wait for a majority; try again in a moment"));
     }
 }

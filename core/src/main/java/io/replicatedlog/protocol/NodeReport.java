@@ -24,6 +24,8 @@ public record NodeReport(
         FULL,
         /** It is unhealthy, has diverged, or may lack entries that it has acknowledged. */
         UNSOUND,
+        /** One of its indexes fails, or did lately. As the primary, it might reject appends with a key or a condition. */
+        IMPAIRED,
         /** It has lately failed as the primary, and lets the others go first. */
         YIELDING,
         /** A batch is on its way into its log: the bytes of a large one are arriving, or it waits for the disk. */

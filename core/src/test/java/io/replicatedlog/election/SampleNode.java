@@ -180,6 +180,8 @@ final class SampleNode {
                 () -> livenessFailure,
                 () -> true,
                 () -> false,
+                () -> false,
+                () -> false,
                 ids,
                 replica,
                 primaryLog,

@@ -3,6 +3,7 @@ package io.replicatedlog.simulation;
 import static io.replicatedlog.simulation.PacedCluster.MBIT_PER_SECOND;
 import static io.replicatedlog.simulation.PacedCluster.MEGABYTE;
 
+import io.replicatedlog.streams.FaultyStore;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,8 @@ final class LastingFaults {
 
     private final Set<Node> thin = new HashSet<>();
 
+    private final Set<Node> impaired = new HashSet<>();
+
     private enum Type {
         KILLED,
         PAUSED,
@@ -28,6 +31,8 @@ final class LastingFaults {
         POOL_STUCK,
         DISK_HANGS,
         DISK_FULL,
+        INDEX_DAMAGED,
+        INDEX_UNREADABLE,
         SLOW_FSYNCS,
         FSYNCS_GROW_WITH_BYTES,
         THIN_LINK,
@@ -73,6 +78,12 @@ final class LastingFaults {
             case POOL_STUCK -> node.machine.setPoolStuck(true);
             case DISK_HANGS -> node.disk.hang(node.isUp() ? FOR_GOOD_MS : 0);
             case DISK_FULL -> node.disk.fill();
+            case INDEX_DAMAGED -> {
+                FaultyStore index = anyIndex(node);
+                index.setAlwaysDamaged(true);
+                index.damage();
+            }
+            case INDEX_UNREADABLE -> anyIndex(node).setUnreadable(true);
             case SLOW_FSYNCS -> node.machine.slowDisk.setFsyncMs(random.nextInt(1 + random.nextInt(3_000)));
             case FSYNCS_GROW_WITH_BYTES -> node.machine.slowDisk.limit((1L + random.nextInt(50)) * MEGABYTE);
             case THIN_LINK -> {
@@ -94,17 +105,26 @@ final class LastingFaults {
         }
     }
 
+    private FaultyStore anyIndex(Node node) {
+        impaired.add(node);
+        return random.nextBoolean() ? node.keyIndex() : node.streamIndex();
+    }
+
     boolean hasThinLink(Node node) {
         return thin.contains(node);
     }
 
-    /** Heals these nodes and the links among them. A process that waits for a hung disk is restarted. */
+    /** Heals these nodes and the links among them. A process that waits for a hung disk, or for a pause of its index, is restarted. */
     void heal(List<Node> nodes) {
         note("healed " + nodes);
         nodes.forEach(thin::remove);
         for (Node node : nodes) {
-            if (node.isUp() && node.disk.hangsMs() > 0) {
+            if (node.isUp() && (node.disk.hangsMs() > 0 || impaired.contains(node))) {
                 node.kill();
+            }
+            for (FaultyStore index : List.of(node.keyIndex(), node.streamIndex())) {
+                index.setAlwaysDamaged(false);
+                index.setUnreadable(false);
             }
             paced.cluster.misdirected.remove(node);
             node.disk.heal();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A majority that can work commits. After random faults, a random majority and the links within it are healed, and every other fault
- * stays for good. The idea is that of TigerBeetle's liveness mode ("Simulation Testing For Liveness", 2023).
+ * stays for good. Some runs begin with a learner, or with a secondary far behind. The idea is that of TigerBeetle's liveness mode ("Simulation Testing For Liveness", 2023).
  *
  * <p>A primary behind a thin link does make progress, and is replaced only once the random load has proved too much for that link. So it
  * gets twice the time to commit, and its one replacement may come late.
@@ -31,8 +31,17 @@ class LivenessTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void shouldCommitAtAHealedMajorityWhateverTheOtherNodesDo(int count) {
-        PacedCluster.forEachSeed(SEEDS, count, paced -> {
-            paced.start();
+        PacedCluster.forEachSeed(SEEDS, count + 1, paced -> {
+            Node spare = paced.spare(1).getFirst();
+            List<Node> founders = paced.others(spare);
+            Node first = paced.start();
+            if (paced.random.nextInt(3) == 0) {
+                leaveBehind(paced, first, founders);
+            }
+            boolean hasLearner = paced.random.nextInt(3) == 0;
+            if (hasLearner) {
+                paced.add(first, spare);
+            }
             SteadyClients clients = new SteadyClients(paced);
             LastingFaults faults = new LastingFaults(paced);
             for (int left = 1 + paced.random.nextInt(3 * count); left > 0; left--) {
@@ -40,7 +49,10 @@ class LivenessTest {
                 paced.runFor(paced.random.nextInt(1 + paced.random.nextInt(10_000)));
             }
 
-            List<Node> majority = chooseMajority(paced);
+            List<Node> majority = chooseMajority(paced, founders);
+            if (hasLearner) {
+                majority.add(spare); // the majority needs it once it is a member
+            }
             faults.heal(majority);
             clients.callOnly(majority);
 
@@ -59,12 +71,20 @@ class LivenessTest {
         });
     }
 
+    /** One secondary has megabytes to copy when the faults begin. */
+    private static void leaveBehind(PacedCluster paced, Node primary, List<Node> founders) {
+        Node behind = founders.stream().filter(node -> node != primary).toList().getLast();
+        behind.kill();
+        paced.fill(primary, 1 + paced.random.nextInt(10));
+        behind.startIfDown();
+    }
+
     /** The primary is left out more often than the others. */
-    private static List<Node> chooseMajority(PacedCluster paced) {
-        List<Node> nodes = new ArrayList<>(paced.nodes);
+    private static List<Node> chooseMajority(PacedCluster paced, List<Node> founders) {
+        List<Node> nodes = new ArrayList<>(founders);
         Collections.shuffle(nodes, paced.random);
         newestPrimary(paced).filter(any -> paced.random.nextBoolean()).ifPresent(nodes::remove);
-        return nodes.subList(0, Quorum.majority(paced.nodes.size()));
+        return new ArrayList<>(nodes.subList(0, Quorum.majority(founders.size())));
     }
 
     private static void keepCommitting(PacedCluster paced, SteadyClients clients, LastingFaults faults, long forMs) {

@@ -210,6 +210,10 @@ final class Node {
         return factory.streamIndex;
     }
 
+    FaultyStore keyIndex() {
+        return factory.keyIndex;
+    }
+
     /** The outcomes of the elections that this node has started. */
     List<Leadership.Outcome> elections() {
         return factory.elections;

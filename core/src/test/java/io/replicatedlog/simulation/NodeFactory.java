@@ -167,6 +167,11 @@ final class NodeFactory {
             }
 
             @Override
+            public long backlogBytes() {
+                return PacedCluster.MEGABYTE;
+            }
+
+            @Override
             public SummaryLimits summaryLimits() {
                 return new SummaryLimits(3, 4, 1_000);
             }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.Seeds;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.primary.Admission;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.retention.Retention;
+import io.replicatedlog.runtime.HeapBudget;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Nodes with the default timeouts, whose disks and links a test can make slow. There are no random faults. To keep runs short, all
@@ -37,6 +41,9 @@ final class PacedCluster {
     final Random random;
     final Cluster cluster;
     final List<Node> nodes;
+    private final HeapBudget heap = new HeapBudget(Integer.MAX_VALUE);
+
+    private record Request(long heapBytes, long timeoutMs) implements Admission.Request {}
 
     private PacedCluster(int count, Random random) {
         this.random = random;
@@ -66,6 +73,22 @@ final class PacedCluster {
 
     void configure(String property, Object value) {
         nodes.forEach(node -> node.configure(property, value));
+    }
+
+    /** Returns the last nodes, which are no members until they are added. Call it before the start. */
+    List<Node> spare(int count) {
+        List<Node> spare = nodes.subList(nodes.size() - count, nodes.size());
+        configure(
+                "replicatedlog.nodes",
+                nodes.stream()
+                        .filter(node -> !spare.contains(node))
+                        .map(node -> node.member.url().toString())
+                        .collect(Collectors.joining(",")));
+        for (Node node : spare) {
+            node.configure("replicatedlog.nodes", "");
+            node.configure("APP_MODE", "SECONDARY");
+        }
+        return spare;
     }
 
     void startAll() {
@@ -121,6 +144,14 @@ final class PacedCluster {
     /** Lets a node start an election, as an operator can. */
     void promote(Node node) {
         node.machine.execute(() -> node.process().leadership().startElection(Optional.empty()));
+    }
+
+    /** Shuts a node down gracefully. */
+    void stop(Node node) {
+        node.machine.execute(() -> {
+            node.process().leadership().stop();
+            node.process().leadership().transferLeadershipOnStop().thenRun(() -> node.machine.after(0, node::kill));
+        });
     }
 
     /** Makes a node a learner, and waits until the primary has stored that. */
@@ -187,21 +218,39 @@ final class PacedCluster {
     }
 
     CompletableFuture<PendingAppends.Outcome> append(Node primary, List<byte[]> messages) {
+        return append(primary, messages, Long.MAX_VALUE);
+    }
+
+    /** @param timeoutMs limits only the wait for its admission */
+    CompletableFuture<PendingAppends.Outcome> append(Node primary, List<byte[]> messages, long timeoutMs) {
+        return append(primary, "", messages, timeoutMs);
+    }
+
+    /** Appends the first message of a new stream, under its name as the key. That needs both indexes. */
+    CompletableFuture<PendingAppends.Outcome> create(Node primary, String stream, String message) {
+        return append(primary, stream, List.of(message.getBytes(UTF_8)), Long.MAX_VALUE);
+    }
+
+    private CompletableFuture<PendingAppends.Outcome> append(
+            Node primary, String stream, List<byte[]> messages, long timeoutMs) {
         Append append = new Append(
-                "",
+                stream,
                 OptionalLong.empty(),
                 messages,
-                new AppendStreams(List.of(), Map.of()),
+                stream.isEmpty()
+                        ? new AppendStreams(List.of(), Map.of())
+                        : new AppendStreams(List.of(stream), Map.of(stream, AppendStreams.EMPTY)),
                 WriteQuorum.majority(primary.members().size()),
                 Set.of(),
                 Optional.empty(),
                 SpanContext.getInvalid(),
                 "",
                 Entry.Kind.MESSAGE);
-        return Failure.staged(() -> primary.process()
-                        .intake()
-                        .append(append, OptionalInt.empty())
-                        .outcome())
+        long bytes = messages.stream().mapToLong(message -> message.length).sum();
+        Supplier<Admission.Written<PendingAppends.Outcome>> write = () -> new Admission.Written<>(
+                primary.process().intake().append(append, OptionalInt.empty()).outcome(), true);
+        return Failure.staged(
+                        () -> primary.process().admission(heap).pass(new Request(bytes, timeoutMs), bytes, true, write))
                 .toCompletableFuture();
     }
 
@@ -209,6 +258,12 @@ final class PacedCluster {
         CompletableFuture<PendingAppends.Outcome> outcome = append(primary, messages, bytesEach);
         await("a response", 60_000, outcome::isDone);
         assertThat(outcome.join().satisfied()).as(this::describe).isTrue();
+    }
+
+    void fill(Node primary, int megabytes) {
+        for (int request = 0; request < megabytes; request++) {
+            awaitAppend(primary, 10, MEGABYTE / 10 - 50);
+        }
     }
 
     /** Appends to a node twenty times a second, until the end of the run. */

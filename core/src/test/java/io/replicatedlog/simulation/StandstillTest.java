@@ -275,7 +275,7 @@ class StandstillTest {
             paced.awaitAppend(primary, 1, 10);
             paced.runFor(30_000);
 
-            stop(primary);
+            paced.stop(primary);
 
             assertThat(paced.awaitPrimary(paced.others(primary), 5_000)).isNotEqualTo(slow);
         });
@@ -290,7 +290,7 @@ class StandstillTest {
                     paced.cluster.wire(node, paced.others(primary).get(0)).block(true));
             paced.runFor(15_000);
 
-            stop(primary);
+            paced.stop(primary);
 
             paced.awaitPrimary(rest, 1_000);
         });
@@ -304,7 +304,7 @@ class StandstillTest {
             assertThat(primary.process().leadership().successor()).contains(successor.member);
             successor.process().leadership().stop();
 
-            stop(primary);
+            paced.stop(primary);
 
             paced.awaitAppend(paced.awaitPrimary(paced.others(primary).subList(1, 4), 4_000), 1, 10);
         });
@@ -329,7 +329,7 @@ class StandstillTest {
     void shouldReplaceASlowPrimaryThatAGracefulStopHasChosen() {
         PacedCluster.forEachSeed(SEEDS / 2, 5, paced -> {
             Node primary = settled(paced);
-            stop(primary);
+            paced.stop(primary);
             Node successor = paced.awaitPrimary(paced.others(primary), 5_000);
 
             successor.machine.slowDisk.setFsyncMs(300);
@@ -513,15 +513,5 @@ class StandstillTest {
         Node primary = paced.start();
         paced.runFor(8_000);
         return primary;
-    }
-
-    private static void stop(Node primary) {
-        primary.machine.execute(() -> {
-            primary.process().leadership().stop();
-            primary.process()
-                    .leadership()
-                    .transferLeadershipOnStop()
-                    .thenRun(() -> primary.machine.after(0, primary::kill));
-        });
     }
 }

@@ -25,6 +25,8 @@ final class SteadyClients {
 
     private enum Size {
         SMALL(1, 700),
+        /** The first message of a stream, with a key. It needs both indexes. */
+        INDEXED(1, 1_300),
         /** Just too large for one packet. */
         TWO_KILOBYTES(PacedCluster.MEGABYTE / 500, 1_100),
         FIFTY_KILOBYTES(PacedCluster.MEGABYTE / 20, 2_900);
@@ -88,7 +90,10 @@ final class SteadyClients {
     private CompletionStage<Outcome> store(Node primary, Size size, long sentMs) {
         sent++;
         String message = sent + "x".repeat(size.bytes);
-        return paced.append(primary, List.of(message.getBytes(UTF_8))).thenApply(outcome -> {
+        CompletionStage<Outcome> appended = size == Size.INDEXED
+                ? paced.create(primary, "order-" + sent, message)
+                : paced.append(primary, List.of(message.getBytes(UTF_8)));
+        return appended.thenApply(outcome -> {
             if (outcome.satisfied()) {
                 acknowledged.put(outcome.offset(), message);
                 committedSentMs.merge(size, sentMs, Math::max);

@@ -1,5 +1,6 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Caller;
 import io.replicatedlog.api.admin.ClusterDocuments.BackupDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.CallerDocument;
@@ -57,6 +58,9 @@ class ClusterState {
 
     @Inject
     private ReadOnlyMode readOnlyMode;
+
+    @Inject
+    private ReplicatedLogNode node;
 
     @Inject
     private PrimaryLog log;
@@ -125,6 +129,7 @@ class ClusterState {
                 Optional.of(leadership.stalledMs() / 1_000)
                         .filter(seconds -> seconds > 0)
                         .orElse(null),
+                node.hasFailingIndex() ? Boolean.TRUE : null,
                 storage(),
                 visible.protect(),
                 visible.expire(),

@@ -18,9 +18,9 @@ import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.primary.Admission;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
-import io.replicatedlog.primary.Backlog;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.UnconfirmedRefusalException;
 import io.replicatedlog.protocol.Failure;
@@ -44,7 +44,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
 /** The one way of all appends, from every route, at the primary and at a secondary. Thread-safe. */
 @ApplicationScoped
@@ -86,7 +85,7 @@ public class Appends {
 
     @PostConstruct
     void open() {
-        admission = new Admission(node.backlog(), heap.budget(), threads);
+        admission = node.admission(heap.budget());
         mirrors = new MirrorNames(new ConsumerLog(node.shown(), node.streams()));
         HeldAppends.Node self = new HeldAppends.Node() {
             @Override
@@ -123,7 +122,11 @@ public class Appends {
     CompletionStage<Response> answer(Sender sender, long announcedBytes, Decoding decoding) throws IOException {
         CompletionStage<Submission> decoded;
         try {
-            admission.requireRoom(announcedBytes);
+            if (!admission.hasRoomFor(announcedBytes)) {
+                throw new BadRequestProblem(
+                        ProblemType.TOO_MANY_WAITING,
+                        "The nodes cannot store appends as fast as they arrive; try again in a moment");
+            }
             decoded = decoding.start();
         } catch (BadRequestProblem e) {
             decoded = CompletableFuture.failedFuture(e);
@@ -197,13 +200,11 @@ public class Appends {
         // Wait for room behind the uncommitted entries.
         long startMs = node.intake().clock().nowMs();
         long bytes = items.stream().mapToLong(Item::entryBytes).sum();
-        Supplier<Admission.Written> write = () -> write(submission, items, nodes, startMs);
-        return Backlog.counts(bytes, waitsForMajority.get())
-                ? admission.pass(submission, bytes, write)
-                : write.get().result();
+        return admission.pass(
+                submission, bytes, waitsForMajority.get(), () -> write(submission, items, nodes, startMs));
     }
 
-    private Admission.Written write(Submission submission, List<Item> items, int nodes, long startMs) {
+    private Admission.Written<AppendResult> write(Submission submission, List<Item> items, int nodes, long startMs) {
         Sender sender = submission.sender();
         if (nodes > 1 && node.leadership().mayBeDeposed()) {
             throw new RequestRefusedException(
@@ -214,7 +215,7 @@ public class Appends {
         Optional<LastEntry> lost =
                 sender.lastEntry().filter(last -> !node.witnesses().has(last));
         if (lost.isPresent()) {
-            return new Admission.Written(refuseAfter(lost.get()), false);
+            return new Admission.Written<>(refuseAfter(lost.get()), false);
         }
 
         // Write the entries, on this thread. A failure concerns only its own append.
@@ -237,7 +238,7 @@ public class Appends {
                 sender.connection(),
                 result,
                 () -> appender.accepted().forEach(one -> node.pending().leave(one.outcome())));
-        return new Admission.Written(result, isStored);
+        return new Admission.Written<>(result, isStored);
     }
 
     /** The true primary has every committed entry, unless the log has lost it. */

@@ -10,6 +10,7 @@ import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.primary.Admission;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -36,7 +37,8 @@ public record Submission(
         List<Item> items,
         boolean hasIndependentAppends,
         boolean isPatient,
-        Supplier<ForwardedRequest> forPrimary) {
+        Supplier<ForwardedRequest> forPrimary)
+        implements Admission.Request {
 
     /** A request needs about this much heap beside its messages. */
     private static final int FRAME_BYTES = 2_048;
@@ -130,7 +132,8 @@ public record Submission(
     }
 
     /** How long the client waits for a primary; the shortest time-out of its appends. */
-    long timeoutMs() {
+    @Override
+    public long timeoutMs() {
         return items.stream()
                 .filter(item -> !isPatient && !item.isRefused())
                 .mapToInt(item -> item.request().timeoutMs().orElse(Integer.MAX_VALUE))
@@ -139,7 +142,8 @@ public record Submission(
     }
 
     /** The heap that keeping this request takes: its body, and the decoded messages. */
-    long heapBytes() {
+    @Override
+    public long heapBytes() {
         return isPatient ? 0 : FRAME_BYTES + 2L * forPrimary.get().body().length;
     }
 

@@ -37,6 +37,10 @@ final class ShowStatus implements Callable<Integer> {
     private static final Map<String, String> SYMPTOMS =
             Map.of("disk", "fsyncs take ", "network", "round trips take ", "process", "timers are late by ");
 
+    private static final String FAILING_INDEX =
+            "The primary's index of streams or idempotency keys fails, so appends with a key or a"
+                    + " condition are rejected, or soon will be. Its log file has the cause";
+
     private static final String NO_APPENDS = "The log accepts no appends: ";
 
     private final Shell shell;
@@ -105,7 +109,8 @@ final class ShowStatus implements Callable<Integer> {
             return Optional.ofNullable(best.body().get("stalledSeconds"))
                     .map(seconds -> "The log commits nothing: entries have waited for " + seconds
                             + " s without progress. Check the"
-                            + " problems of the secondaries, and the network between the nodes, also its MTU");
+                            + " problems of the secondaries, and the network between the nodes, also its MTU")
+                    .or(() -> Optional.of(FAILING_INDEX).filter(_ -> best.body().getBoolean("indexFails", false)));
         }
         if (best.isOfPrimary() && isFull(best.body())) {
             return Optional.of(NO_APPENDS + "the disk of the primary is full");

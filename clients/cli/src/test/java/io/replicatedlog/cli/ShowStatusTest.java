@@ -39,12 +39,17 @@ class ShowStatusTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void shouldFailIfTheLogCommitsNothing(boolean asksPrimary, @TempDir Path folder) {
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            true  | 'stalledSeconds':7 | The log commits nothing: entries have waited for 7 s
+            false | 'stalledSeconds':7 | The log commits nothing: entries have waited for 7 s
+            false | 'indexFails':true  | The primary's index of streams or idempotency keys fails
+            """)
+    void shouldFailIfThePrimaryStaysButCannotDoItsWork(
+            boolean asksPrimary, String field, String error, @TempDir Path folder) {
         try (StubNode primary = new StubNode();
                 StubNode secondary = new StubNode();
                 Sandbox box = new Sandbox(folder)) {
-            String state = PRIMARY.formatted(primary.url(), secondary.url(), ",'stalledSeconds':7");
+            String state = PRIMARY.formatted(primary.url(), secondary.url(), "," + field);
             primary.on("/cluster", 200, state);
             secondary
                     .on("/cluster", 200, "{'role':'SECONDARY','url':'%s'}".formatted(secondary.url()))
@@ -54,7 +59,7 @@ class ShowStatusTest {
             Sandbox.Result result = box.run("status", InputStream.nullInputStream());
 
             assertThat(result.status()).isOne();
-            assertThat(result.err()).contains("The log commits nothing: entries have waited for 7 s");
+            assertThat(result.err()).contains(error);
         }
     }
 

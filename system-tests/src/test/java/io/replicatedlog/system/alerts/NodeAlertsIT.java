@@ -212,18 +212,35 @@ class NodeAlertsIT {
 
         long erasure = succeeds(primary.client().post("/api/v1/erase", "{\"streams\":\"customer-1\"}"))
                 .offset();
-        succeeds(primary.client()
-                .post(
-                        "/api/v1/append",
-                        IntStream.range(0, 10_000) // as many as the index buffers
-                                .mapToObj("{\"stream\":\"order-%d\",\"message\":\"placed\"}"::formatted)
-                                .collect(joining(",", "{\"w\":3,\"entries\":[", "]}"))));
+        fillTheBufferOfTheIndex("order");
 
         PROMETHEUS.awaitAbove(erasure, "replicatedlog_erased_before_offset", instance(third));
         soon().until(() -> secondary.log().contains("Cannot use the index of streams"));
         Timeline timeline = PROMETHEUS.observe(healthy);
         PROMETHEUS.assertFires(timeline, "ErasureStuck", ofMinutes(28), instance(secondary));
         PROMETHEUS.assertFires(timeline, "StreamIndexFailing", ofMinutes(7), instance(secondary));
+    }
+
+    @Test
+    @Raises("PrimaryIndexFailing")
+    void shouldAlertIfNoNodeCanSaveItsIndex() {
+        SPACE.values().forEach(disk -> disk.leaveFree(16 << 20));
+
+        fillTheBufferOfTheIndex("invoice");
+
+        PROMETHEUS.awaitAbove(0, "replicatedlog_stream_index_failing", instance(primary));
+        PROMETHEUS.assertFires(PROMETHEUS.observe(healthy), "PrimaryIndexFailing", ofMinutes(3), instance(primary));
+        assertThat(primary.client().cluster().getBoolean("indexFails")).isTrue();
+    }
+
+    private void fillTheBufferOfTheIndex(String prefix) {
+        succeeds(primary.client()
+                .post(
+                        "/api/v1/append",
+                        IntStream.range(0, 10_000) // as many as the index buffers
+                                .mapToObj(number ->
+                                        "{\"stream\":\"%s-%d\",\"message\":\"placed\"}".formatted(prefix, number))
+                                .collect(joining(",", "{\"w\":3,\"entries\":[", "]}"))));
     }
 
     @Test
