@@ -23,6 +23,10 @@ final class LinkLoad {
     private static final long MAX_SAMPLE_MS = 999;
 
     private static final long LONG_WAIT_MS = 6_000;
+
+    /** A backlog does not grow if nothing was appended for this long, as after one burst. */
+    private static final long PAUSE_MS = 3_000;
+
     private static final int MAX_TICKS = 1_000;
 
     private final Leadership.Parts parts;
@@ -37,6 +41,9 @@ final class LinkLoad {
     private Tick held;
 
     private final Deque<Tick> waiting = new ArrayDeque<>();
+
+    private long lastEnd;
+    private long appendedMs;
 
     /** Also while only rejections keep the backlog from growing. */
     private boolean isGrowing;
@@ -74,6 +81,8 @@ final class LinkLoad {
             held = waiting.removeFirst();
         }
         long end = parts.log().end();
+        appendedMs = end > lastEnd ? nowMs : appendedMs;
+        lastEnd = end;
         long bytes = parts.log().sizeInBytes();
         Tick oldest = waiting.isEmpty() ? new Tick(nowMs, end, bytes, Long.MAX_VALUE) : waiting.getFirst();
         long partBytes = (oldest.bytes() - held.bytes())
@@ -83,7 +92,8 @@ final class LinkLoad {
         if (end > (waiting.isEmpty() ? held : waiting.getLast()).end() && waiting.size() < MAX_TICKS) {
             waiting.addLast(new Tick(nowMs, end, bytes, backlog));
         }
-        return (nowMs - oldest.atMs() < LONG_WAIT_MS ? 0.9 : 1.1) * backlog > oldest.backlogBytes();
+        return nowMs - appendedMs < PAUSE_MS
+                && (nowMs - oldest.atMs() < LONG_WAIT_MS ? 0.9 : 1.1) * backlog > oldest.backlogBytes();
     }
 
     /** Returns whether an entry has waited long for a majority, and the backlog does not shrink. */

@@ -95,7 +95,7 @@ class DistanceTest {
                 paced.append(primary, 1, MEGABYTE / 10);
                 paced.runFor(2);
             }
-            assertThat(isHeldByAll(primary)).isFalse();
+            paced.await("admitted entries in flight", 500, () -> !isHeldByAll(primary));
 
             paced.nodes.forEach(node -> node.machine.uplink.limit(5 * MBIT_PER_SECOND));
 
