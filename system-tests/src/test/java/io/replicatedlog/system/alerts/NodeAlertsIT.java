@@ -118,6 +118,7 @@ class NodeAlertsIT {
         cluster.heal();
         soon().until(() ->
                 cluster.awaitLeader().client().append("healed", ALL, 5_000).status() == 200);
+        soon().until(() -> PROMETHEUS.scrape().sum("replicatedlog_stream_index_failing") == 0);
         primary = cluster.awaitLeader();
         secondary = others(primary).getFirst();
         third = others(primary).getLast();
@@ -313,7 +314,7 @@ class NodeAlertsIT {
     @Raises({"NodeDown", "SecondaryDown", "OneFailureFromReadOnly", "ReadOnly", "NobodyLeads", "RulesDiffer"})
     void shouldAlertOnNodesThatCrashOneAfterTheOther() {
         third.kill();
-        soon().until(() -> !primary.client().leadsAll(seen -> "HEALTHY".equals(seen.get("health"))));
+        soon().until(() -> !primary.client().leadsAll(seen -> !"UNHEALTHY".equals(seen.get("health"))));
         Timeline oneDown = PROMETHEUS.observe(healthy);
         PROMETHEUS.assertFires(oneDown, "NodeDown", ofMinutes(4), instance(third));
         PROMETHEUS.assertFires(oneDown, "SecondaryDown", ofMinutes(4), label("secondary", third.url()));

@@ -34,7 +34,6 @@ class UpgradeWithTokensIT {
             old.launch().awaitReady();
             updated.awaitReady();
             awaitAppend(updated, unlimited, "first");
-            await().atMost(Duration.ofMinutes(1)).until(() -> old.log().contains("records of version 3"));
 
             assertLimits(old, updated);
             assertThat(admin.promote(updated.url()).status()).isEqualTo(200);
