@@ -49,6 +49,7 @@ class BusyPrimaryTest {
             List<Node> learners = paced.spare(2);
             Node primary = paced.start();
             paced.fill(primary, 30);
+            paced.load(primary);
             paced.runFor(30_000);
             paced.nodes.forEach(node -> node.machine.uplink.limit(5 * MBIT_PER_SECOND));
             BooleanSupplier noElection = paced.noElection();
