@@ -3,6 +3,7 @@ package io.replicatedlog;
 import io.replicatedlog.age.AgesFile;
 import io.replicatedlog.aging.AgeExchange;
 import io.replicatedlog.aging.MeasuredAges;
+import io.replicatedlog.election.ElectionSettings;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.election.MemberReadiness;
@@ -141,9 +142,15 @@ public final class ReplicatedLogNode {
      * @param calls calls other nodes for elections and reads, and wakes readers
      * @param disk waits for the disk: forces, trims, and reads keys and streams
      * @param answers completes what clients wait for
+     * @param events brings the events of leadership to their queue; the calling thread will do
      */
     public record Threads(
-            Executor replication, Executor overlapping, Executor calls, Executor disk, Executor answers) {}
+            Executor replication,
+            Executor overlapping,
+            Executor calls,
+            Executor disk,
+            Executor answers,
+            Executor events) {}
 
     /**
      * The threads, the clock and the randomness of a node.
@@ -561,7 +568,7 @@ public final class ReplicatedLogNode {
 
     private Leadership newLeadership(IdentityStore identity, Liveness liveness, Connections connections) {
         return new Leadership(
-                new Leadership.Settings(
+                new ElectionSettings(
                         self,
                         config.members().isEmpty() ? Optional.empty() : Optional.of(Members.of(config.members())),
                         config.createsLog(),
@@ -590,6 +597,7 @@ public final class ReplicatedLogNode {
                         listener),
                 new Leadership.Environment(
                         runtime.threads().calls(),
+                        runtime.threads().events(),
                         runtime.scheduler(),
                         runtime.clock(),
                         runtime.random(),

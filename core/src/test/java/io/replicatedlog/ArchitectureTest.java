@@ -1,8 +1,14 @@
 package io.replicatedlog;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Which packages of the log may use each other, and that the simulation can run a node. */
@@ -41,6 +47,48 @@ class ArchitectureTest {
     @Test
     void shouldGiveANodeItsClockAndItsRandomness() {
         CodeRules.checkSimulated(CLASSES, Set.of("ReplicatedLogNode"), Set.of("time.Clock", "primary.BatchDelay"));
+    }
+
+    /** They reach the rest of the node only through events, snapshots and effects, so every other type that they name is a value. */
+    @Test
+    void shouldKeepLocksPeersAndDisksOutOfTheRulesOfLeadership() throws IOException {
+        List<JavaClass> rules =
+                CodeRules.partsIn(CLASSES, "election.LeadershipRules", Set.of("election", "heartbeat", "speed"));
+        assertThat(rules)
+                .extracting(JavaClass::getSimpleName)
+                .contains("ElectionRules", "Tenure", "VoteTally", "Standstill");
+
+        for (JavaClass rule : rules) {
+            String outermost = rule.getName().replaceAll("[$].*", "");
+            if (rule.isEnum() || rule.isAnonymousClass()) {
+                continue;
+            }
+            assertThat(Files.readString(
+                            ProjectRoot.resolve("core/src/main/java/" + outermost.replace('.', '/') + ".java")))
+                    .as(outermost)
+                    .doesNotContain("synchronized", "volatile");
+            assertThat(rule.getDirectDependenciesFromSelf())
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filteredOn(used -> !rules.contains(used) && !isValue(used))
+                    .as("what %s uses", rule.getName())
+                    .isEmpty();
+            assertThat(rule.getMethodCallsFromSelf())
+                    .as("the replies that %s gives or awaits by itself", rule.getName())
+                    .noneMatch(call -> call.getTargetOwner().isEquivalentTo(CompletableFuture.class));
+        }
+    }
+
+    private static boolean isValue(JavaClass type) {
+        if (type.getName().startsWith("io.replicatedlog.")) {
+            return type.isEnum()
+                    || type.isRecord()
+                    || type.isAssignableTo(Exception.class)
+                    || Set.of("Failure", "RetrySeries").contains(type.getSimpleName());
+        }
+        return type.isPrimitive()
+                || !type.isAssignableTo(Thread.class)
+                        && type.getPackageName().matches("java\\.(lang|util|util\\.(function|stream|random))")
+                || Set.of("URI", "Level", "TimeUnit", "CompletableFuture").contains(type.getSimpleName());
     }
 
     @Test

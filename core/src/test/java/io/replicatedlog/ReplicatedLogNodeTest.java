@@ -64,7 +64,7 @@ class ReplicatedLogNodeTest {
             new SilentNodes(),
             new ReplicatedLogNode.Runtime(
                     new ReplicatedLogNode.Threads(
-                            Runnable::run, Runnable::run, Runnable::run, Runnable::run, Runnable::run),
+                            Runnable::run, Runnable::run, Runnable::run, Runnable::run, Runnable::run, Runnable::run),
                     time,
                     time,
                     new Random(1),

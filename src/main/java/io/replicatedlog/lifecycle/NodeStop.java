@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.forward.AppendForwarder;
+import io.replicatedlog.election.Leadership.Transfer;
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.protocol.Failure;
@@ -93,9 +94,7 @@ public class NodeStop {
         long startMs = Clock.SYSTEM.nowMs();
         requests.refuseRequests();
         node.releaseReaders();
-        boolean hasSuccessor =
-                node.leadership().successor().isPresent() && config.failover() == NodeConfig.Failover.AUTOMATIC;
-        CompletableFuture<Boolean> transfer = transferLeadership();
+        CompletableFuture<Transfer> transfer = transferLeadership();
 
         try {
             forwarder.stop(LAST_ANSWERS_MS);
@@ -105,21 +104,21 @@ public class NodeStop {
             System.out.println("Stopping; " + waiting + " waiting appends answered with outcome-unknown");
         }
 
-        if (!hasEnded(transfer, startMs + TRANSFER_MS) || !transfer.join()) {
+        if (!hasEnded(transfer, startMs + TRANSFER_MS) || transfer.join() == Transfer.FAILED) {
             System.out.println("Leadership transfer failed; the other nodes will elect a primary");
-        } else if (hasSuccessor) {
+        } else if (transfer.join() == Transfer.DONE) {
             System.out.println("Leadership transferred to another node");
         }
     }
 
-    private CompletableFuture<Boolean> transferLeadership() {
+    private CompletableFuture<Transfer> transferLeadership() {
         return config.failover() == NodeConfig.Failover.AUTOMATIC
                 ? Failure.staged(node.leadership()::transferLeadershipOnStop).toCompletableFuture()
-                : CompletableFuture.completedFuture(true);
+                : CompletableFuture.completedFuture(Transfer.NO_SUCCESSOR);
     }
 
     /** Waits for a transfer until a deadline. */
-    private static boolean hasEnded(CompletableFuture<Boolean> transfer, long deadlineMs) throws InterruptedException {
+    private static boolean hasEnded(CompletableFuture<Transfer> transfer, long deadlineMs) throws InterruptedException {
         try {
             transfer.get(Math.max(0, deadlineMs - Clock.SYSTEM.nowMs()), MILLISECONDS);
             return true;

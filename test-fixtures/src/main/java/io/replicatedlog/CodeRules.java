@@ -131,6 +131,19 @@ public final class CodeRules {
                 .check(classes);
     }
 
+    /**
+     * A class and all that it uses, apart from values of other packages.
+     *
+     * @param root without the prefix of the project, as are the packages
+     */
+    public static List<JavaClass> partsIn(JavaClasses classes, String root, Set<String> packages) {
+        Set<String> others = classes.stream()
+                .filter(type -> type.getName().startsWith(ROOT) && !isIn(type, packages::contains))
+                .map(type -> type.getName().substring(ROOT.length()))
+                .collect(Collectors.toSet());
+        return partsOf(classes, Set.of(root), others).stream().map(classes::get).toList();
+    }
+
     private static Set<String> partsOf(JavaClasses classes, Set<String> roots, Set<String> exceptions) {
         Set<String> parts = new HashSet<>();
         Deque<JavaClass> next = new ArrayDeque<>();

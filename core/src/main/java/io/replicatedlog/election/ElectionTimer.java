@@ -1,13 +1,12 @@
 package io.replicatedlog.election;
 
 import io.replicatedlog.identity.Members;
-import io.replicatedlog.time.Clock;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** The time until this node asks for pre-votes. Not thread-safe: guarded by the monitor of {@link ElectionRules}. */
+/** The time until this node asks for pre-votes. */
 final class ElectionTimer {
 
     /** The turns of the candidates in one election time-out. A turn is long enough for a pre-vote and the next call. */
@@ -19,32 +18,28 @@ final class ElectionTimer {
     /** A primary that has failed does so for this many time-outs. */
     private static final int TIMEOUTS_OF_YIELDING = 60;
 
-    private final Leadership.Settings settings;
-    private final ElectionRules.Facts facts;
-    private final BooleanSupplier lacksMajority;
-    private final Clock clock;
+    private final Step step;
+    private final BooleanSupplier isCutOff;
     private final long timeoutMs;
 
     private long startMs;
     private long lengthMs;
     private long yieldsUntilMs = Long.MIN_VALUE;
 
-    /** @param lacksMajority whether the last pre-vote reached no majority either, so that no other node could go first */
-    ElectionTimer(Leadership.Settings settings, ElectionRules.Facts facts, BooleanSupplier lacksMajority, Clock clock) {
-        this.lacksMajority = lacksMajority;
-        this.settings = settings;
-        this.facts = facts;
-        this.clock = clock;
-        this.timeoutMs = settings.timeoutMs();
+    /** @param isCutOff whether this node's large packets reach no majority, although another node's might */
+    ElectionTimer(Step step, BooleanSupplier isCutOff) {
+        this.step = step;
+        this.isCutOff = isCutOff;
+        this.timeoutMs = step.settings().timeoutMs();
     }
 
     void restart(long ms) {
         lengthMs = ms;
-        restart();
+        restartAt(step.nowMs());
     }
 
-    void restart() {
-        startMs = clock.nowMs();
+    void restartAt(long atMs) {
+        startMs = atMs;
     }
 
     /**
@@ -54,9 +49,9 @@ final class ElectionTimer {
      * time-outs. With known turns the first candidate starts after one time-out, and usually wins before the second one starts.
      */
     long turnMs() {
-        Optional<URI> primary = facts.lastPrimary().get();
-        long place = facts.members().get().map(Members::list).orElse(List.of()).stream()
-                .takeWhile(member -> !member.equals(settings.self()))
+        Optional<URI> primary = step.node().identity().primary();
+        long place = step.node().members().map(Members::list).orElse(List.of()).stream()
+                .takeWhile(member -> !member.equals(step.settings().self()))
                 .filter(member -> !primary.equals(Optional.of(member.url())))
                 .count();
         return place * timeoutMs / TURNS_PER_TIMEOUT;
@@ -67,23 +62,22 @@ final class ElectionTimer {
      * others wait for its fsyncs.
      */
     long leftMs() {
-        long slowMs = facts.fsyncMs().getAsLong();
+        long slowMs = step.storage().fsyncMs();
         long deferredMs = slowMs < timeoutMs / TURNS_PER_TIMEOUT ? 0 : Math.min(slowMs, timeoutMs / 2);
-        return startMs + lengthMs + (goesLast() ? TIMEOUTS_BEHIND * timeoutMs : deferredMs) - clock.nowMs();
+        return startMs + lengthMs + (goesLast() ? TIMEOUTS_BEHIND * timeoutMs : deferredMs) - step.nowMs();
     }
 
+    /** This primary has made no progress. For a while it lets the others go first, even though its log is further than theirs. */
     void startYielding() {
-        yieldsUntilMs = clock.nowMs() + TIMEOUTS_OF_YIELDING * timeoutMs;
+        yieldsUntilMs = step.nowMs() + TIMEOUTS_OF_YIELDING * timeoutMs;
     }
 
     boolean yields() {
-        return clock.nowMs() < yieldsUntilMs;
+        return step.nowMs() < yieldsUntilMs;
     }
 
     /** Returns whether this node lets the others go first, because it would commit nothing as the primary. */
     boolean goesLast() {
-        return yields()
-                || !facts.hasRoom().getAsBoolean()
-                || !lacksMajority.getAsBoolean() && facts.peers().isCutOff();
+        return yields() || !step.storage().hasRoom() || isCutOff.getAsBoolean();
     }
 }

@@ -1,25 +1,22 @@
 package io.replicatedlog.election;
 
 import io.replicatedlog.identity.Member;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The last {@value #MAX_CHANGES} changes of the primary that this node has seen since its process started. Thread-safe:
- * guarded by its own monitor.
+ * The last {@value #MAX_CHANGES} changes of the primary that this node has seen since its process started. Immutable.
+ *
+ * @param changes the newest first
+ * @param lastGapMs the time without a primary before this node last replaced another one; empty if it never did
  */
-public final class LeadershipHistory {
+public record LeadershipHistory(List<Change> changes, OptionalLong lastGapMs) {
+
+    static final LeadershipHistory NONE = new LeadershipHistory(List.of(), OptionalLong.empty());
 
     private static final int MAX_CHANGES = 20;
-
-    /** The newest first. */
-    private final Deque<Change> changes = new ArrayDeque<>();
-
-    private OptionalLong lastGapMs = OptionalLong.empty();
 
     /**
      * A change of the primary.
@@ -30,53 +27,29 @@ public final class LeadershipHistory {
      */
     public record Change(long atMs, long epoch, Optional<Member> primary) {}
 
-    /**
-     * Adds the present primary if it is a change. The primary is read under the monitor: otherwise a slow thread could
-     * add an older state after a newer one.
-     *
-     * @param now must not wait
-     * @return whether the primary has changed
-     */
-    synchronized boolean observe(Supplier<Change> now) {
-        return add(now.get());
+    boolean isChangedBy(Change now) {
+        return current()
+                .map(last -> !last.primary().equals(now.primary()) || last.epoch() != now.epoch())
+                .orElse(now.primary().isPresent());
     }
 
-    /** @return whether the primary has changed */
-    synchronized boolean add(Change change) {
-        Change last = changes.peekFirst();
-        boolean isSame = last == null
-                ? change.primary().isEmpty()
-                : last.primary().equals(change.primary())
-                        && (change.primary().isEmpty() || last.epoch() == change.epoch());
-        if (!isSame) {
-            changes.addFirst(change);
-            if (changes.size() > MAX_CHANGES) {
-                changes.removeLast();
-            }
-        }
-        return !isSame;
+    LeadershipHistory with(Change change) {
+        return new LeadershipHistory(
+                Stream.concat(Stream.of(change), changes.stream())
+                        .limit(MAX_CHANGES)
+                        .toList(),
+                lastGapMs);
     }
 
-    /** Records the time without a primary before this node became it; empty if no earlier primary is known. */
-    synchronized void establishedAfter(OptionalLong gapMs) {
-        lastGapMs = gapMs.isPresent() ? gapMs : lastGapMs;
-    }
-
-    /** The newest first. */
-    public synchronized List<Change> changes() {
-        return List.copyOf(changes);
+    /** @param gapMs the time without a primary before this node became it; empty if no earlier primary is known */
+    LeadershipHistory establishedAfter(OptionalLong gapMs) {
+        return gapMs.isPresent() ? new LeadershipHistory(changes, gapMs) : this;
     }
 
     /** The change that made the current primary; empty if there is none. */
-    public synchronized Optional<Change> current() {
-        return Optional.ofNullable(changes.peekFirst())
-                .filter(change -> change.primary().isPresent());
-    }
-
-    /**
-     * The time without a primary, in milliseconds, before this node last replaced another one; empty if it never did.
-     */
-    public synchronized OptionalLong lastGapMs() {
-        return lastGapMs;
+    public Optional<Change> current() {
+        return changes.isEmpty() || changes.getFirst().primary().isEmpty()
+                ? Optional.empty()
+                : Optional.of(changes.getFirst());
     }
 }

@@ -11,8 +11,6 @@ import java.util.Deque;
 /**
  * The primary's round trips under a load of large batches. Pings queue behind those on any link, and then say nothing. But if the batches
  * are slow while the backlog keeps growing, or appends are rejected to keep it from that, this link cannot carry the load, and another one may. Their time then counts instead.
- *
- * <p>Not thread-safe: guarded by the monitor of {@link Tenure}.
  */
 final class LinkLoad {
 
@@ -29,7 +27,7 @@ final class LinkLoad {
 
     private static final int MAX_TICKS = 1_000;
 
-    private final Leadership.Parts parts;
+    private final Step step;
     private final Peers peers;
 
     /** The share of ticks with large batches in flight, in percent. */
@@ -50,28 +48,32 @@ final class LinkLoad {
 
     private record Tick(long atMs, long end, long bytes, long backlogBytes) {}
 
-    LinkLoad(Leadership.Parts parts, Peers peers) {
-        this.parts = parts;
+    LinkLoad(Step step, Peers peers) {
+        this.step = step;
         this.peers = peers;
-        this.held = new Tick(0, parts.log().end(), parts.log().sizeInBytes(), 0);
+        this.held = new Tick(0, step.storage().end(), step.epoch().bytes(), 0);
     }
 
     /** @param isMoving whether the acknowledged offset has moved lately. Behind one large message, a backlog grows on any link */
-    void sample(long nowMs, long acknowledged, boolean isMoving) {
+    void sample(long acknowledged, boolean isMoving) {
+        long nowMs = step.nowMs();
         long batchMs = NodeSpeeds.quickest(
                 peers.majority() - 1,
                 peers.others().stream().filter(peers::responds).mapToLong(this::onLinkMs));
         bulk.add(
                 nowMs,
-                peers.receivers().stream().anyMatch(other -> parts.replication().bulkMs(other) > 0) ? 100 : 0);
-        isGrowing = isGrowing(nowMs, acknowledged) || parts.isOverrun().getAsBoolean();
+                peers.receivers().stream()
+                                .anyMatch(other -> peers.secondary(other).bulkMs() > 0)
+                        ? 100
+                        : 0);
+        isGrowing = isGrowing(nowMs, acknowledged) || step.epoch().isOverrun();
         overrun.add(nowMs, isGrowing && isMoving && batchMs >= SLOW_BATCH_MS ? Math.min(batchMs, MAX_SAMPLE_MS) : 0);
     }
 
     private long onLinkMs(Member secondary) {
         return Math.max(
                 0,
-                parts.replication().bulkMs(secondary)
+                peers.secondary(secondary).bulkMs()
                         - 2 * peers.report(secondary).map(NodeReport::fsyncMs).orElse(0L));
     }
 
@@ -80,10 +82,10 @@ final class LinkLoad {
         while (!waiting.isEmpty() && waiting.getFirst().end() <= acknowledged) {
             held = waiting.removeFirst();
         }
-        long end = parts.log().end();
+        long end = step.storage().end();
         appendedMs = end > lastEnd ? nowMs : appendedMs;
         lastEnd = end;
-        long bytes = parts.log().sizeInBytes();
+        long bytes = step.epoch().bytes();
         Tick oldest = waiting.isEmpty() ? new Tick(nowMs, end, bytes, Long.MAX_VALUE) : waiting.getFirst();
         long partBytes = (oldest.bytes() - held.bytes())
                 * Math.max(0, acknowledged - held.end())
@@ -97,14 +99,16 @@ final class LinkLoad {
     }
 
     /** Returns whether an entry has waited long for a majority, and the backlog does not shrink. */
-    boolean isFarBehind(long nowMs) {
-        return isGrowing && !waiting.isEmpty() && nowMs - waiting.getFirst().atMs() >= LONG_WAIT_MS;
+    boolean isFarBehind() {
+        return isGrowing
+                && !waiting.isEmpty()
+                && step.nowMs() - waiting.getFirst().atMs() >= LONG_WAIT_MS;
     }
 
     /** The times that count as the round trips to a secondary. */
-    Timing trips(Member secondary, long nowMs) {
-        return bulk.timing(nowMs).usualMs() > 0
-                ? overrun.timing(nowMs)
+    Timing trips(Member secondary) {
+        return bulk.timing(step.nowMs()).usualMs() > 0
+                ? overrun.timing(step.nowMs())
                 : peers.of(secondary).trips();
     }
 }

@@ -1,19 +1,15 @@
 package io.replicatedlog.election;
 
-import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.stream.Collectors.toSet;
 
 import io.replicatedlog.election.MemberChanges.Standing;
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
-import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.Ping;
-import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
@@ -47,8 +43,11 @@ public final class Membership {
     private final Optional<Members> configured;
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
+
+    /** Of a change, including the wait for an earlier one. */
     private final long timeoutMs;
-    private final Function<Member, Ping> introduction;
+
+    private final Function<Member, CompletionStage<Ping>> introduction;
 
     /** A list that another node has reported, and that was newer than the stored one; empty if there is none. */
     private volatile Optional<Members> reported = Optional.empty();
@@ -69,24 +68,18 @@ public final class Membership {
      */
     public record Outcome(Member node, Standing standing, boolean isDone) {}
 
-    /**
-     * @param configured the configured members; empty if there are none
-     * @param timeoutMs the time-out of a change, including the wait for an earlier one, in milliseconds
-     * @param introduction the ping by which the primary asks a new node for its id
-     */
+    /** @param introduction the ping by which the primary asks a new node for its id */
     Membership(
-            Member self,
-            Optional<Members> configured,
+            ElectionSettings settings,
             Leadership.Parts parts,
             Leadership.Environment environment,
-            long timeoutMs,
-            Function<Member, Ping> introduction) {
+            Function<Member, CompletionStage<Ping>> introduction) {
         this.introduction = introduction;
-        this.self = self;
-        this.configured = configured;
+        this.self = settings.self();
+        this.configured = settings.configured();
         this.parts = parts;
         this.environment = environment;
-        this.timeoutMs = timeoutMs;
+        this.timeoutMs = 2 * settings.timeoutMs();
     }
 
     // --- on every node: the known members
@@ -94,6 +87,11 @@ public final class Membership {
     /** The newest known list; without one, the configured members. */
     Optional<Members> members() {
         return parts.identity().load().newest(reported).or(() -> configured);
+    }
+
+    /** The other members and the learners. */
+    List<Member> receivers() {
+        return members().map(known -> known.receivers(self)).orElse(List.of());
     }
 
     /** Returns whether this node is among the members of an existing log. */
@@ -138,25 +136,13 @@ public final class Membership {
         return changes;
     }
 
-    /** The request for a pre-vote for this node, whose log has this position. */
-    PreVoteRequest preVoteRequest(LogPosition own) {
-        return new PreVoteRequest(
-                own.node(),
-                self.url(),
-                own.currentEpoch().map(Epoch::logId),
-                own.matched(),
-                own.end(),
-                members(),
-                own.known());
-    }
-
-    /**
-     * Shows to clients and operators that this node is a secondary.
-     *
-     * @param why replaced if this node is neither a member nor a learner
-     */
-    void showSecondary(String why) {
-        parts.readOnlyMode().enter(Cause.RECOVERY, exclusion().orElse(why));
+    /** Notes the id that a member has reported together with its own URL. */
+    void named(Member member, NodeReport report) {
+        parts.ids()
+                .named(
+                        member,
+                        report.node(),
+                        () -> parts.primaryLog().currentEpoch().isPresent());
     }
 
     /** Records the stored list. Called whenever it may have changed. */
@@ -173,7 +159,7 @@ public final class Membership {
             }
         }
         if (hasChanged) {
-            showSecondary("this node is a secondary");
+            parts.readOnlyMode().enter(Cause.RECOVERY, exclusion().orElse("this node is a secondary"));
         }
     }
 
@@ -253,17 +239,10 @@ public final class Membership {
             throw RequestRefusedException.membersUnchanged(
                     "A log has at most " + Members.MOST + " members and learners");
         }
-        CompletableFuture<Optional<UUID>> introduced = new CompletableFuture<>();
-        environment
-                .executor()
-                .execute(() -> Failure.staged(() -> parts.peers().apply(node).ping(introduction.apply(node)))
-                        .whenComplete(checked((report, failure) -> {
-                            try {
-                                introduced.complete(id(node, report, failure));
-                            } catch (RuntimeException e) {
-                                introduced.completeExceptionally(e);
-                            }
-                        })));
+        CompletionStage<Optional<UUID>> introduced = introduction
+                .apply(node)
+                .thenComposeAsync(ping -> parts.peers().apply(node).ping(ping), environment.executor())
+                .handle((report, failure) -> id(node, report, failure));
         return introduced.thenCompose(id -> change(
                 node,
                 members -> members.contains(node) || members.isLearner(node) ? members : members.learning(node, id)));

@@ -1,23 +1,24 @@
 package io.replicatedlog.election;
 
-import io.replicatedlog.heartbeat.PeerRecord;
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Member;
-import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.NodeReport;
 import io.replicatedlog.protocol.NodeReport.Flag;
-import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.speed.NodeSpeeds;
-import io.replicatedlog.time.Clock;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One {@link PeerRecord} for each other node, and what follows from them for elections. Thread-safe, and has no lock. */
+/**
+ * The one table that tells the rules which other node is well. A row has the {@link PeerRecord} of the pings, and on the primary what
+ * replication and the health checks show.
+ */
 final class Peers {
 
     /**
@@ -33,32 +34,46 @@ final class Peers {
     static final int UNFIT = 2;
 
     private final Member self;
-    private final Supplier<Optional<Members>> members;
-    private final Leadership.Parts parts;
-    private final Clock clock;
+    private final Step step;
     private final long periodMs;
-    private final Map<Member, PeerRecord> records = new ConcurrentHashMap<>();
+    private final Map<Member, PeerRecord> records = new HashMap<>();
 
-    Peers(Leadership.Settings settings, Supplier<Optional<Members>> members, Leadership.Parts parts, Clock clock) {
-        this.self = settings.self();
-        this.members = members;
-        this.parts = parts;
-        this.clock = clock;
-        this.periodMs = settings.pingMs();
+    /** The last time at which another node answered that it has a primary; before that, the start of the process. */
+    private long primaryReportedMs;
+
+    Peers(Step step) {
+        this.self = step.settings().self();
+        this.step = step;
+        this.periodMs = step.settings().pingMs();
+        this.primaryReportedMs = step.nowMs();
     }
 
     PeerRecord of(Member member) {
-        return records.computeIfAbsent(member, any -> new PeerRecord(clock));
+        return records.computeIfAbsent(member, any -> new PeerRecord(step));
+    }
+
+    /** Only for the rules of a primary, as are the next two methods. */
+    Snapshot.Secondary secondary(Member member) {
+        return step.epoch().secondaries().getOrDefault(member, Snapshot.Secondary.UNKNOWN);
+    }
+
+    /** A secondary has acknowledged everything below this offset. */
+    long held(Member member) {
+        return secondary(member).held();
+    }
+
+    boolean isHealthyFollower(Member member) {
+        return secondary(member).follows() && secondary(member).isHealthy();
     }
 
     /** The members without this node. */
     List<Member> others() {
-        return members.get().map(known -> known.without(self)).orElse(List.of());
+        return step.node().members().map(known -> known.without(self)).orElse(List.of());
     }
 
     /** The other members and the learners. */
     List<Member> receivers() {
-        return members.get().map(known -> known.receivers(self)).orElse(List.of());
+        return step.node().members().map(known -> known.receivers(self)).orElse(List.of());
     }
 
     /** The number of nodes that are a majority, this one included. */
@@ -66,24 +81,20 @@ final class Peers {
         return Quorum.majority(others().size() + 1);
     }
 
-    void pinged(Ping ping) {
-        Member sender = new Member(ping.sender().url());
-        of(sender).pinged(ping);
-        noteId(sender, ping.sender());
+    void primaryReported() {
+        primaryReportedMs = step.nowMs();
     }
 
-    /** @param response empty for a rejection */
-    void responded(Member member, Optional<NodeReport> response) {
-        of(member).responded(response);
-        response.ifPresent(report -> noteId(member, report));
+    long primaryReportedMs() {
+        return primaryReportedMs;
     }
 
-    private void noteId(Member member, NodeReport report) {
-        parts.ids()
-                .named(
-                        member,
-                        report.node(),
-                        () -> parts.primaryLog().currentEpoch().isPresent());
+    boolean isFull(Member member) {
+        return reports(member, its -> its.has(Flag.FULL));
+    }
+
+    Set<Member> full() {
+        return records.keySet().stream().filter(this::isFull).collect(toUnmodifiableSet());
     }
 
     /** Returns whether a node has been heard as lately as one with which this node exchanges pings in each period. */

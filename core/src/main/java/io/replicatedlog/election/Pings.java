@@ -1,51 +1,45 @@
 package io.replicatedlog.election;
 
-import static io.replicatedlog.fatal.BrokenClasses.checked;
+import static java.util.logging.Level.WARNING;
 
-import io.replicatedlog.heartbeat.PeerRecord;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.NodeReport;
-import io.replicatedlog.protocol.NotAcknowledgedException;
+import io.replicatedlog.protocol.NodeReport.Flag;
 import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.Timing;
+import io.replicatedlog.speed.NodeSpeeds;
 import io.replicatedlog.time.Clock;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
- * Sends this node's {@link Ping}s, and keeps the results in {@link Peers}. {@link PingSchedule} says when one is due.
+ * Decides when this node sends a {@link Ping}, and keeps the results in {@link Peers}.
  *
  * <ul>
- *   <li>A secondary {@linkplain #check checks} its primary, and less often the other members, with padded pings.
- *   <li>A candidate or a primary {@linkplain #claim claims} its epoch, so that the receiver starts no election. Votes and batches say the
+ *   <li>A secondary <em>checks</em> its primary, and less often the other members, with padded pings.
+ *   <li>A candidate or a primary <em>claims</em> its epoch, so that the receiver starts no election. Votes and batches say the
  *       same, but they wait for disks and for bandwidth.
  * </ul>
  *
- * <p>Pings only delay or hasten elections, so no guarantee about entries depends on them. Thread-safe: guarded by its own monitor, which
- * is not held during calls.
+ * <p>Pings only delay or hasten elections, so no guarantee about entries depends on them.
  */
 final class Pings {
 
     /** On a congested link, one connection may be retransmitting. The next claim takes another one. */
     private static final int MAX_CLAIMS_IN_FLIGHT = 4;
 
-    /** A ping may first use kept connections, which the end of the receiver has closed. Only a new one is refused. */
-    private static final int MAX_CALLS = 4;
-
+    private final ElectionSettings settings;
+    private final Step step;
     private final Peers peers;
-    private final Membership membership;
-    private final Leadership.Parts parts;
-    private final Leadership.Environment environment;
-    private final Supplier<NodeReport> report;
-    private final Consumer<ReplicationRefusedException> rejected;
+    private final ElectionRules elections;
+    private final OwnReport ownReport;
     private final Map<Member, Sent> sent = new HashMap<>();
 
     private static final class Sent {
@@ -53,133 +47,166 @@ final class Pings {
         private long claimMs = Clock.LONG_AGO;
         private long acceptedMs = Clock.LONG_AGO;
         private int claimsInFlight;
-        private CompletableFuture<?> check = CompletableFuture.completedFuture(null);
+        private boolean isChecking;
+
+        /** Whether the member was the primary when that check was sent. */
+        private boolean wasPrimary;
+
+        /** Requests for a pre-vote that wait for its end. */
+        private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     }
 
-    /** @param report of this node */
-    Pings(
-            Peers peers,
-            Membership membership,
-            Leadership.Parts parts,
-            Leadership.Environment environment,
-            Supplier<NodeReport> report,
-            Consumer<ReplicationRefusedException> rejected) {
+    Pings(Step step, Peers peers, ElectionRules elections, OwnReport ownReport) {
+        this.settings = step.settings();
+        this.step = step;
         this.peers = peers;
-        this.membership = membership;
-        this.parts = parts;
-        this.environment = environment;
-        this.report = report;
-        this.rejected = rejected;
+        this.elections = elections;
+        this.ownReport = ownReport;
     }
 
-    /**
-     * Checks that a member can be called, unless a check is in flight, or was sent within the period.
-     *
-     * @param ended receives the response to the new check, or its failure
-     * @return completes after that, or after the earlier check
-     */
-    synchronized CompletableFuture<?> check(Member member, long periodMs, BiConsumer<NodeReport, Throwable> ended) {
-        Sent last = sentTo(member);
-        long nowMs = environment.clock().nowMs();
-        if (last.check.isDone() && nowMs - last.checkMs >= periodMs) {
-            last.checkMs = nowMs;
-            last.check = send(member, Ping.NO_EPOCH, true, ended);
+    /** A secondary checks its primary in each period. It checks the others as often only while it may soon need them. */
+    void asSecondary() {
+        elections
+                .claim()
+                .ifPresent(epoch -> peers.others().forEach(voter -> claim(voter, epoch, 2 * settings.tickMs())));
+        checkPrimary(elections.missesHeartbeat() ? 0 : settings.pingMs(), false);
+        Optional<Member> primary = elections.sender();
+        boolean isAtEase = primary.map(peers::of)
+                .filter(its -> its.failures() == 0 && its.tripMs() <= NodeSpeeds.MARGIN_MS)
+                .isPresent();
+        if (settings.isFixed() || elections.voters().isEmpty()) {
+            return;
         }
-        return last.check;
+        for (Member other : peers.others()) {
+            int periods = isAtEase && peers.doubt(other) < Peers.UNFIT ? Peers.PERIODS_AT_EASE : 1;
+            if (!primary.equals(Optional.of(other))) {
+                check(other, periods * settings.pingMs(), false, false);
+            }
+        }
+    }
+
+    /** The primary has dropped a connection, or a candidate may be the first to know that it has ended. */
+    void suspectPrimary(Event.PrimarySuspected suspicion) {
+        checkPrimary(0, suspicion.isAsked())
+                .filter(any -> suspicion.isAsked())
+                .ifPresentOrElse(
+                        primary -> sentTo(primary).waiting.add(suspicion.checked()),
+                        () -> step.reply(suspicion.checked(), null));
+    }
+
+    /** @return the primary, if this node checks one */
+    private Optional<Member> checkPrimary(long periodMs, boolean isAsked) {
+        Optional<Member> primary = elections
+                .sender()
+                .filter(sender ->
+                        !sender.equals(settings.self()) && elections.voters().isPresent());
+        primary.ifPresent(member -> check(member, periodMs, true, isAsked));
+        return primary;
+    }
+
+    private void check(Member member, long periodMs, boolean isPrimary, boolean isAsked) {
+        Sent last = sentTo(member);
+        if (!last.isChecking && step.nowMs() - last.checkMs >= periodMs) {
+            last.isChecking = true;
+            last.wasPrimary = isPrimary;
+            last.checkMs = step.nowMs();
+            step.emit(new Effect.SendPing(member, to(member, Ping.NO_EPOCH, true), step.nowMs(), isAsked));
+        }
     }
 
     /**
-     * Tells a member which epoch this node is working on, unless that was done within the period.
-     *
-     * @param accepted runs after the response
+     * The primary claims its epoch where an acknowledgement is overdue, but only while it gets responses: otherwise it commits nothing,
+     * and must not prevent an election. It also asks for the report of a secondary that sends none.
      */
-    synchronized void claim(Member member, long epoch, long periodMs, Runnable accepted) {
+    void asPrimary(long ageMs) {
+        long periodMs = 2 * settings.tickMs();
+        if (ageMs < periodMs) {
+            // Beside the first batch, a ping needs a second connection, whose TLS handshake would prolong a failover.
+            return;
+        }
+        for (Member other : peers.receivers()) {
+            boolean responds = peers.secondary(other).isHealthy()
+                    || step.nowMs() - sentTo(other).acceptedMs < 2 * settings.timeoutMs();
+            if (responds && peers.secondary(other).isLate()) {
+                claim(other, step.epoch().id().number(), periodMs);
+            } else if (!peers.of(other).wasHeard(2 * settings.pingMs())) {
+                claim(other, Ping.NO_EPOCH, settings.pingMs());
+            }
+        }
+    }
+
+    private void claim(Member member, long epoch, long periodMs) {
         Sent last = sentTo(member);
-        long nowMs = environment.clock().nowMs();
-        if (last.claimsInFlight < MAX_CLAIMS_IN_FLIGHT && nowMs - last.claimMs >= periodMs) {
+        if (last.claimsInFlight < MAX_CLAIMS_IN_FLIGHT && step.nowMs() - last.claimMs >= periodMs) {
             last.claimsInFlight++;
-            last.claimMs = nowMs;
-            send(member, epoch, false, (any, failure) -> {
-                claimEnded(last, failure == null);
-                if (failure == null) {
-                    accepted.run();
-                }
-            });
+            last.claimMs = step.nowMs();
+            step.emit(new Effect.SendPing(member, to(member, epoch, false), step.nowMs(), false));
         }
-    }
-
-    private synchronized void claimEnded(Sent last, boolean isAccepted) {
-        last.claimsInFlight--;
-        last.acceptedMs = isAccepted ? environment.clock().nowMs() : last.acceptedMs;
-    }
-
-    synchronized boolean hasAcceptedClaim(Member member, long withinMs) {
-        return environment.clock().nowMs() - sentTo(member).acceptedMs < withinMs;
-    }
-
-    private Sent sentTo(Member member) {
-        return sent.computeIfAbsent(member, any -> new Sent());
-    }
-
-    private CompletableFuture<?> send(
-            Member member, long epoch, boolean isPadded, BiConsumer<NodeReport, Throwable> ended) {
-        CompletableFuture<NodeReport> response = new CompletableFuture<>();
-        CompletableFuture<?> handled = response.whenComplete(checked(ended)).exceptionally(failure -> null);
-        environment.executor().execute(() -> call(member, epoch, isPadded, MAX_CALLS, response));
-        return handled;
     }
 
     /** The ping of this node to a member, or to a node that is to become one. */
     Ping to(Member member, long epoch, boolean isPadded) {
         return new Ping(
-                report.get(),
-                parts.identity().load().currentEpoch().map(Epoch::logId),
-                membership.members(),
+                ownReport.write(),
+                step.node().identity().currentEpoch().map(Epoch::logId),
+                step.node().members(),
                 epoch,
                 isPadded ? peers.of(member).tripMs() : Timing.UNKNOWN,
                 isPadded);
     }
 
-    private void call(Member member, long epoch, boolean isPadded, int calls, CompletableFuture<NodeReport> response) {
-        long startMs = environment.clock().nowMs();
-        Failure.staged(() -> parts.peers().apply(member).ping(to(member, epoch, isPadded)))
-                .thenApply(answer -> requireFrom(member, answer))
-                .whenComplete(checked((answer, failure) -> {
-                    if (failure != null && calls > 1 && Failure.isClosedConnection(failure)) {
-                        call(member, epoch, isPadded, calls - 1, response);
-                        return;
-                    }
-                    Throwable cause = Failure.unwrap(failure);
-                    boolean hasResponded = cause == null || cause instanceof ReplicationRefusedException;
-                    PeerRecord peer = peers.of(member);
-                    if (hasResponded) {
-                        peers.responded(member, Optional.ofNullable(answer));
-                    }
-                    if (isPadded && hasResponded) {
-                        peer.returned(environment.clock().nowMs() - startMs);
-                    } else if (isPadded) {
-                        peer.failed(Failure.isTimeout(cause));
-                    }
-                    if (cause == null) {
-                        response.complete(answer);
-                    } else {
-                        response.completeExceptionally(cause);
-                    }
-                    if (cause instanceof ReplicationRefusedException refusal) {
-                        rejected.accept(refusal);
-                    }
-                }));
+    NodeReport received(Ping ping) {
+        peers.of(new Member(ping.sender().url())).pinged(ping);
+        if (ping.epoch() != Ping.NO_EPOCH
+                && ping.epoch() >= step.node().identity().epoch()) {
+            elections.claimed(ping.sender().node(), ping.epoch());
+        }
+        return ownReport.write();
     }
 
-    /** A response counts only for the member that it names: the address of a stopped member may have gone to another one. */
-    private NodeReport requireFrom(Member member, NodeReport answer) {
-        Member named = new Member(answer.url());
-        if (!named.equals(member)
-                && (peers.receivers().contains(named)
-                        || answer.node().equals(parts.identity().load().node()))) {
-            parts.peers().apply(member).abort(); // the next connection looks the name up again
-            throw new NotAcknowledgedException("its address leads to " + answer.url(), false);
+    void ended(Event.PingEnded ping) {
+        Member member = ping.sent().to();
+        Sent last = sentTo(member);
+        Optional<Throwable> lost = ping.failure().filter(cause -> !(cause instanceof ReplicationRefusedException));
+        if (lost.isEmpty()) {
+            peers.of(member).responded(ping.report());
         }
-        return answer;
+        if (!ping.sent().ping().isPadded()) {
+            last.claimsInFlight--;
+            if (ping.report().isPresent()) {
+                last.acceptedMs = step.nowMs();
+                elections.claimAccepted(member, ping.sent().ping().epoch());
+            }
+            return;
+        }
+        last.isChecking = false;
+        lost.ifPresentOrElse(
+                cause -> peers.of(member).failed(Failure.isTimeout(cause)),
+                () -> peers.of(member).returned(ping.tripMs()));
+        if (last.wasPrimary) {
+            ping.failure().ifPresent(cause -> checkOfPrimaryFailed(ping.sent(), cause));
+        } else if (ping.report().filter(its -> !its.has(Flag.WITHOUT_PRIMARY)).isPresent()) {
+            peers.primaryReported();
+        }
+        last.waiting.forEach(checked -> step.reply(checked, null));
+        last.waiting.clear();
+    }
+
+    private void checkOfPrimaryFailed(Effect.SendPing ping, Throwable cause) {
+        int failures = peers.of(ping.to()).failures();
+        if (Failure.isRefusedConnection(cause)) {
+            elections.primaryRefused(ping, failures);
+        }
+        if (failures == Peers.FAILURES + 1 && ownReport.isPrimaryUnreachable()) {
+            step.log(
+                    WARNING,
+                    "Cannot call the primary " + ping.to() + ", although its heartbeats arrive ("
+                            + Failure.describe(cause)
+                            + "). Check its port, its certificate and the network, also its MTU");
+        }
+    }
+
+    private Sent sentTo(Member member) {
+        return sent.computeIfAbsent(member, any -> new Sent());
     }
 }

@@ -1,18 +1,14 @@
 package io.replicatedlog.election;
 
-import static io.replicatedlog.fatal.BrokenClasses.checked;
-import static java.util.logging.Level.FINE;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Epoch;
-import io.replicatedlog.identity.Holdings;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
@@ -22,26 +18,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /**
  * The pre-vote of Raft (Ongaro, 2014, section 9.6): asks the other members whether they would vote for this node,
  * before it starts an election. A node that cannot win does not disturb the others, and uses up no epoch.
- *
- * <p>Thread-safe: guarded by its own monitor. {@link ElectionRules} counts under its lock, so other nodes, callbacks and
- * the logger are called without this monitor.
  */
 final class PreVote {
 
-    private static final Logger LOG = Logger.getLogger(PreVote.class.getName());
-
     private final Voters voters;
     private final LogPosition own;
-    private final PreVoteRequest request;
 
     /** The positions of the members that would vote for this node. */
     private final Map<Member, LogPosition> granted = new LinkedHashMap<>();
@@ -62,46 +48,43 @@ final class PreVote {
     private boolean hasPrimary;
 
     /** @param own the position of this node's log */
-    PreVote(Voters voters, LogPosition own, PreVoteRequest request) {
+    PreVote(Voters voters, LogPosition own) {
         this.voters = voters;
         this.own = own;
-        this.request = request;
     }
 
-    /**
-     * Requests the pre-votes of all other members.
-     *
-     * @param refused called with each refusal
-     * @param answered run after each answer
-     */
-    void requestPreVotes(
-            Function<Member, Peer> peers,
-            Executor executor,
-            Consumer<ReplicationRefusedException> refused,
-            Runnable answered) {
-        for (Member member : voters.others()) {
-            executor.execute(() -> Failure.staged(() -> peers.apply(member).requestPreVote(request))
-                    .whenComplete(checked((position, failure) -> {
-                        if (failure != null) {
-                            LOG.log(FINE, Failure.unwrap(failure), () -> "No pre-vote from " + member);
-                        }
-                        answered(member, position, failure);
-                        if (Failure.unwrap(failure) instanceof ReplicationRefusedException refusal) {
-                            refused.accept(refusal);
-                        }
-                        answered.run();
-                    })));
-        }
+    PreVoteRequest request() {
+        return new PreVoteRequest(
+                own.node(),
+                voters.self().url(),
+                own.currentEpoch().map(Epoch::logId),
+                own.matched(),
+                own.end(),
+                Optional.of(voters.members()),
+                own.known());
     }
 
-    private synchronized void answered(Member member, LogPosition position, Throwable failure) {
-        if (failure == null) {
-            answers++;
-            granted.put(member, position);
-            epoch = Math.max(epoch, position.epoch());
-            return;
-        }
-        Throwable cause = Failure.unwrap(failure);
+    /** Returns whether a voter's log is more up to date than that of the node with this request. */
+    static boolean outranks(LogPosition voter, PreVoteRequest request) {
+        return voter.isFurtherThan(new LogPosition(
+                request.candidate(),
+                0,
+                voter.currentEpoch(),
+                request.matched(),
+                request.end(),
+                0,
+                0,
+                true,
+                Optional.empty()));
+    }
+
+    void granted(Member member, LogPosition position) {
+        answers++;
+        granted.put(member, position);
+        epoch = Math.max(epoch, position.epoch());
+    }
+
+    void failed(Member member, Throwable cause) {
         refusals.put(member, Failure.describe(cause));
         if (cause instanceof ReplicationRefusedException refusal) {
             answers++;
@@ -114,25 +97,17 @@ final class PreVote {
     }
 
     /** Returns whether a member has answered that it has a primary. */
-    synchronized boolean hasMetPrimary() {
+    boolean hasMetPrimary() {
         return hasPrimary;
     }
 
     /** Returns whether a majority of the members is there, whatever they have answered. */
-    synchronized boolean hasReachedMajority() {
+    boolean hasReachedMajority() {
         return 1 + answers >= Quorum.majority(voters.members().list().size());
     }
 
-    /** The acknowledged offsets that the granting members know. */
-    synchronized List<Holdings> known() {
-        return granted.values().stream()
-                .filter(other -> !other.node().equals(own.node()))
-                .flatMap(other -> other.known().stream())
-                .toList();
-    }
-
     /** The highest epoch in the answers; 0 for none. */
-    synchronized long epoch() {
+    long epoch() {
         return epoch;
     }
 
@@ -141,7 +116,7 @@ final class PreVote {
      *
      * @param isLate whether the time to answer is over
      */
-    synchronized boolean isWon(boolean isLate) {
+    boolean isWon(boolean isLate) {
         if (wouldFoundForbiddenLog()) {
             return false;
         }
@@ -183,7 +158,7 @@ final class PreVote {
     }
 
     /** Describes the missing votes, and what an operator can do. */
-    synchronized String describe() {
+    String describe() {
         String missing = voters.others().stream()
                 .filter(member -> !granted.containsKey(member))
                 .map(member -> member + ": " + refusals.getOrDefault(member, ConnectionFault.TIME_OUT.toString()))

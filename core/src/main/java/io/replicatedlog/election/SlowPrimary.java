@@ -1,10 +1,11 @@
 package io.replicatedlog.election;
 
+import static java.util.logging.Level.WARNING;
+
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.speed.SlowNode;
 import io.replicatedlog.time.Clock;
 import java.util.Optional;
-import java.util.logging.Logger;
 
 /**
  * Decides when a primary that stays far slower than its secondaries may transfer its leadership. Every write concern includes the
@@ -12,17 +13,14 @@ import java.util.logging.Logger;
  *
  * <p>The danger is a cluster that keeps changing its primary. So an epoch has a grace period, in which a cold JVM warms up. If the node
  * has replaced a slow primary and is slow itself at the end of that period, the transfer has not helped, and the next one waits much
- * longer. And whatever happens, a node makes at most two attempts in that longer time. Thread-safe: guarded by its own monitor.
+ * longer. And whatever happens, a node makes at most two attempts in that longer time.
  */
 final class SlowPrimary {
 
     private static final long GRACE_MS = 30_000;
     private static final long LONG_PAUSE_MS = 600_000;
 
-    private static final Logger LOG = Logger.getLogger(SlowPrimary.class.getName());
-
-    private final boolean isEnabled;
-    private final Clock clock;
+    private final Step step;
 
     private Optional<Epoch> epoch = Optional.empty();
     private long notBeforeMs;
@@ -44,14 +42,13 @@ final class SlowPrimary {
     /** Set from the warning about this node's slowness until its end. */
     private boolean hasWarned;
 
-    SlowPrimary(boolean isEnabled, Clock clock) {
-        this.isEnabled = isEnabled;
-        this.clock = clock;
+    SlowPrimary(Step step) {
+        this.step = step;
     }
 
     /** A slow primary has asked this node to take over. */
-    synchronized void requested() {
-        requestedMs = clock.nowMs();
+    void requested() {
+        requestedMs = step.nowMs();
     }
 
     /**
@@ -60,8 +57,8 @@ final class SlowPrimary {
      * @param slow this node, if it is slow
      * @param isFarBehind whether entries wait for many seconds. Their clients cannot wait for a warm-up, unless a transfer has just failed to help
      */
-    synchronized boolean mayGo(Epoch current, long startMs, Optional<SlowNode> slow, boolean isFarBehind) {
-        long nowMs = clock.nowMs();
+    boolean mayGo(Epoch current, long startMs, Optional<SlowNode> slow, boolean isFarBehind) {
+        long nowMs = step.nowMs();
         if (!epoch.equals(Optional.of(current))) {
             epoch = Optional.of(current);
             isOnTrial = startMs - requestedMs < GRACE_MS;
@@ -69,8 +66,10 @@ final class SlowPrimary {
             notBeforeMs = startMs + GRACE_MS;
         }
         if (slow.isPresent() && !hasWarned) {
-            LOG.warning("This primary is far slower than its secondaries: "
-                    + slow.get().describe());
+            step.log(
+                    WARNING,
+                    "This primary is far slower than its secondaries: "
+                            + slow.get().describe());
         }
         hasWarned = slow.isPresent();
         if (isOnTrial && nowMs >= notBeforeMs) {
@@ -78,13 +77,15 @@ final class SlowPrimary {
             notBeforeMs += slow.isPresent() ? LONG_PAUSE_MS : 0;
         }
         boolean isUrgent = isFarBehind && mayHurry;
-        return isEnabled && (nowMs >= notBeforeMs || isUrgent) && nowMs - earlierAttemptMs >= LONG_PAUSE_MS;
+        return step.settings().replacesSlowPrimary()
+                && (nowMs >= notBeforeMs || isUrgent)
+                && nowMs - earlierAttemptMs >= LONG_PAUSE_MS;
     }
 
-    synchronized void attempted() {
+    void attempted() {
         mayHurry = false;
         earlierAttemptMs = lastAttemptMs;
-        lastAttemptMs = clock.nowMs();
+        lastAttemptMs = step.nowMs();
         notBeforeMs = lastAttemptMs + GRACE_MS; // counts only if this epoch goes on
     }
 }

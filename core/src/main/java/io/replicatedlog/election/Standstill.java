@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import static java.util.logging.Level.WARNING;
 import static java.util.stream.Collectors.toMap;
 
 import io.replicatedlog.identity.Member;
@@ -19,7 +20,7 @@ import java.util.Map;
  *   <li>No other member is known that could do better, as when this one is cut off. The primary then stays, and says that it commits nothing.
  * </ul>
  *
- * <p>One object for each epoch. Not thread-safe: guarded by the monitor of {@link Tenure}.
+ * <p>One object for each epoch.
  */
 final class Standstill {
 
@@ -29,9 +30,8 @@ final class Standstill {
     /** The limit for entries that are on their way. It covers the attempts to send one message that needs 45 seconds. */
     private static final int LIMITS_ON_THE_WAY = 20;
 
-    private final Leadership.Parts parts;
+    private final Step step;
     private final Peers peers;
-    private final long timeoutMs;
     private final long limitMs;
 
     /** The highest offset that a majority has acknowledged in this epoch. */
@@ -46,15 +46,16 @@ final class Standstill {
     private long onTheWayMs;
 
     private long tickMs;
+    private boolean isStalled;
 
     /** What each other member had acknowledged at the last tick. */
     private Map<Member, Long> held = Map.of();
 
-    Standstill(Leadership.Settings settings, Leadership.Parts parts, Peers peers, long nowMs) {
-        this.parts = parts;
+    Standstill(Step step, Peers peers) {
+        long nowMs = step.nowMs();
+        this.step = step;
         this.peers = peers;
-        this.timeoutMs = settings.timeoutMs();
-        this.limitMs = TIMEOUTS * timeoutMs + settings.callTimeoutMs();
+        this.limitMs = TIMEOUTS * step.settings().timeoutMs() + step.settings().callTimeoutMs();
         this.committingMs = nowMs;
         this.excusedMs = nowMs;
         this.tickMs = nowMs;
@@ -66,31 +67,37 @@ final class Standstill {
      * @param wasPaused whether this process has been paused. That time does not count, because it could send nothing
      * @return whether the primary must step down
      */
-    boolean isTooLong(long nowMs, boolean wasPaused) {
+    boolean isTooLong(boolean wasPaused) {
+        long nowMs = step.nowMs();
         long pausedMs = wasPaused ? nowMs - tickMs : 0;
         committingMs += pausedMs;
         excusedMs += pausedMs;
         tickMs = nowMs;
         List<Member> others = peers.others();
         int needed = peers.majority() - 1;
-        long end = parts.log().end();
+        long end = step.storage().end();
         long reached = others.stream()
-                .map(parts.primaryLog()::held)
+                .map(peers::held)
                 .sorted(Comparator.reverseOrder())
                 .limit(needed)
-                .reduce(parts.log().durable(), Math::min);
+                .reduce(step.epoch().durable(), Math::min);
         boolean hasMoved = reached > acknowledged;
         acknowledged = Math.max(acknowledged, reached);
-        boolean entriesWait = parts.primaryLog().committed() < end;
+        boolean entriesWait = step.epoch().committed() < end;
         committingMs = hasMoved || !entriesWait ? nowMs : committingMs;
+        if (stalledMs() > 0 && !isStalled) {
+            step.log(
+                    WARNING,
+                    "The log commits nothing: a majority has acknowledged nothing beyond offset " + acknowledged
+                            + ". Check the secondaries, and the network between the nodes, also its MTU");
+        }
+        isStalled = stalledMs() > 0;
 
         long done = Math.min(reached + 1, end);
         List<Member> finished = others.stream()
-                .filter(other -> follows(other)
-                        && !peers.reports(other, its -> its.has(Flag.FULL))
-                        && parts.primaryLog().held(other) >= done)
+                .filter(other -> follows(other) && !peers.isFull(other) && peers.held(other) >= done)
                 .toList();
-        boolean isIdle = !entriesWait && parts.primaryLog().isEstablished() && finished.size() >= needed;
+        boolean isIdle = !entriesWait && step.epoch().isEstablished() && finished.size() >= needed;
         if (isCatchingUp(others, needed)
                 || hasMoved
                 || isIdle
@@ -112,11 +119,11 @@ final class Standstill {
      */
     private boolean isCatchingUp(List<Member> others, int needed) {
         Map<Member, Long> before = held;
-        held = others.stream().collect(toMap(other -> other, parts.primaryLog()::held));
+        held = others.stream().collect(toMap(other -> other, peers::held));
         return needed > 0
                 && others.stream().noneMatch(other -> peers.reports(other, NodeReport::canLead))
                 && others.stream()
-                        .filter(parts.replication()::isHealthy)
+                        .filter(other -> peers.secondary(other).isHealthy())
                         .sorted(Comparator.comparing(held::get, Comparator.reverseOrder()))
                         .skip(needed - 1)
                         .findFirst()
@@ -126,7 +133,7 @@ final class Standstill {
     }
 
     private boolean follows(Member member) {
-        return parts.primaryLog().isFollowedBy(member) && !parts.replication().isOverdue(member, timeoutMs);
+        return peers.secondary(member).follows() && !peers.secondary(member).isSilent();
     }
 
     private static boolean isStoring(NodeReport report) {
@@ -139,12 +146,12 @@ final class Standstill {
                 ? peers.reports(
                         member,
                         report -> report.isFit() && report.has(Flag.REACHES_MAJORITY) || report.has(Flag.PRIMARY))
-                : parts.replication().isHealthy(member);
+                : peers.secondary(member).isHealthy();
     }
 
     /** The time for which entries have waited without any progress, if that is long enough to be a fault; otherwise 0. */
-    long stalledMs(long nowMs) {
-        return nowMs - committingMs >= limitMs ? nowMs - committingMs : 0;
+    long stalledMs() {
+        return step.nowMs() - committingMs >= limitMs ? step.nowMs() - committingMs : 0;
     }
 
     long acknowledged() {

@@ -1,7 +1,9 @@
 package io.replicatedlog.election;
 
+import static java.util.logging.Level.WARNING;
 import static java.util.stream.Collectors.toMap;
 
+import io.replicatedlog.election.LeadershipTransfer.Plan;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.NodeReport;
@@ -9,43 +11,42 @@ import io.replicatedlog.protocol.NodeReport.Flag;
 import io.replicatedlog.protocol.Timing;
 import io.replicatedlog.speed.NodeSpeeds;
 import io.replicatedlog.speed.SlowNode;
-import io.replicatedlog.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.logging.Logger;
 
 /**
- * Decides how long this node stays the primary of one epoch, and who follows it. Apart from a higher epoch and its own ill health, a
- * primary goes for these reasons:
+ * Decides how long this node stays the primary of one epoch, and who follows it. Apart from a higher epoch, a primary goes for these reasons:
  *
  * <ol>
- *   <li>It makes no progress ({@link Standstill}). It steps down, and the others elect one of themselves.
+ *   <li>It is unhealthy, or makes no progress ({@link Standstill}). It steps down, and the others elect one of themselves.
  *   <li>Its disk is full, one of its indexes fails, a majority cannot call it, it stays far slower than the others ({@link SlowPrimary}), or its process stops. It
  *       transfers its leadership to the {@link #successor}.
  * </ol>
  *
- * <p>Thread-safe: guarded by its own monitor. Under it, no method waits for the disk or another node.
+ * <p>Without automatic failover the primary stays, because no other node would take its place.
  */
 final class Tenure {
 
     /** The records need so many periods to show whether the others can call a new primary. A failed transfer is followed by as many. */
     private static final int QUIET_PERIODS = 3;
 
-    private static final Logger LOG = Logger.getLogger(Tenure.class.getName());
+    /** How long a primary that must go lets its successor catch up. */
+    private static final int TIMEOUTS_TO_CATCH_UP = 5;
 
     private final Epoch epoch;
-    private final Leadership.Settings settings;
-    private final Leadership.Parts parts;
+    private final ElectionSettings settings;
+    private final Step step;
     private final Peers peers;
-    private final Supplier<NodeReport> own;
+    private final ElectionRules elections;
+    private final Pings pings;
+    private final OwnReport own;
     private final SlowPrimary slowPrimary;
-    private final Clock clock;
     private final long startMs;
     private final Standstill standstill;
     private final LinkLoad load;
@@ -59,86 +60,96 @@ final class Tenure {
     private long lastEnd;
     private long earlierEnd;
 
-    private boolean isStalled;
-
     /** The looks in a row at which an index has failed. A short failure passes, or shows in the reports of the others too. */
     private int failingLooks;
 
-    /** A decision to leave office. */
-    sealed interface Verdict {}
+    /** The members that were far slower than the others at the last look. */
+    private List<SlowNode> slowNodes = List.of();
 
-    record StepDown(String why) implements Verdict {}
+    /** Set from the decision to step down. The end of the epoch may have to wait for a write to the log. */
+    private boolean hasResigned;
 
-    record Transfer(Member to, String why, boolean isForSlowness) implements Verdict {}
+    private record Transfer(Member to, String why, boolean isForSlowness) {}
 
-    Tenure(
-            Epoch epoch,
-            Leadership.Settings settings,
-            Leadership.Parts parts,
-            Peers peers,
-            Supplier<NodeReport> own,
-            SlowPrimary slowPrimary,
-            Clock clock) {
-        this.epoch = epoch;
-        this.settings = settings;
-        this.parts = parts;
+    Tenure(Step step, Peers peers, ElectionRules elections, Pings pings, OwnReport own, SlowPrimary slowPrimary) {
+        this.epoch = step.epoch().id();
+        this.settings = step.settings();
+        this.step = step;
         this.peers = peers;
+        this.elections = elections;
+        this.pings = pings;
         this.own = own;
         this.slowPrimary = slowPrimary;
-        this.clock = clock;
-        this.startMs = clock.nowMs();
-        this.standstill = new Standstill(settings, parts, peers, startMs);
-        this.load = new LinkLoad(parts, peers);
+        this.startMs = step.nowMs();
+        this.standstill = new Standstill(step, peers);
+        this.load = new LinkLoad(step, peers);
         this.lookedMs = startMs;
         this.quietSinceMs = startMs;
     }
 
-    Epoch epoch() {
-        return epoch;
+    boolean isCurrent() {
+        return step.node().epoch().filter(own -> own.id().equals(epoch)).isPresent();
     }
 
-    long ageMs() {
-        return clock.nowMs() - startMs;
+    void tick() {
+        if (hasResigned) {
+            return;
+        }
+        boolean wasPaused = elections.leads();
+        if (step.node().illness().isPresent()
+                && settings.isAutomatic()) { // its heartbeats would prevent every election
+            String why = step.node().illness().get();
+            resign(
+                    "this node is unhealthy: " + why,
+                    "The primary is unhealthy (" + why + ") and has stepped down",
+                    why);
+            return;
+        }
+        pings.asPrimary(step.nowMs() - startMs);
+        step.emit(new Effect.SendHeartbeats(wasPaused));
+        boolean isStuck = standstill.isTooLong(wasPaused);
+        load.sample(standstill.acknowledged(), standstill.stalledMs() == 0);
+        quietSinceMs = step.epoch().isTransferring() ? step.nowMs() : quietSinceMs;
+        if (isStuck && settings.isAutomatic()) {
+            elections.timer().startYielding();
+            String why = "a majority has acknowledged nothing beyond offset " + standstill.acknowledged() + " of "
+                    + step.storage().end() + ". Check this node's network, also its MTU, its disk and its threads";
+            resign(why, "The primary made no progress, and has stepped down", "it made no progress");
+        } else if (step.nowMs() - lookedMs >= settings.pingMs()) {
+            look();
+        }
     }
 
-    /**
-     * Called at each tick. Without automatic failover the primary stays, because no other node would take its place.
-     *
-     * @param mayTransfer false while a transfer is in progress
-     */
-    synchronized Optional<Verdict> tick(boolean wasPaused, boolean mayTransfer) {
-        long nowMs = clock.nowMs();
-        boolean isStuck = standstill.isTooLong(nowMs, wasPaused);
-        boolean wasStalled = isStalled;
-        isStalled = standstill.stalledMs(nowMs) > 0;
-        load.sample(nowMs, standstill.acknowledged(), !isStalled);
-        if (isStalled && !wasStalled) {
-            LOG.warning("The log commits nothing: a majority has acknowledged nothing beyond offset "
-                    + standstill.acknowledged()
-                    + ". Check the secondaries, and the network between the nodes, also its MTU");
-        }
-        if (!settings.isAutomatic()) {
-            return Optional.empty();
-        }
-        if (isStuck) {
-            return Optional.of(new StepDown("a majority has acknowledged nothing beyond offset "
-                    + standstill.acknowledged() + " of " + parts.log().end()
-                    + ". Check this node's network, also its MTU, its disk and its threads"));
-        }
-        quietSinceMs = mayTransfer ? quietSinceMs : nowMs;
-        if (nowMs - lookedMs < settings.pingMs()) {
-            return Optional.empty();
-        }
-        lookedMs = nowMs;
+    private void resign(String toOperators, String toWaiters, String why) {
+        hasResigned = true;
+        step.log(WARNING, "No longer primary: " + toOperators + ". Waiting appends are answered with outcome-unknown");
+        step.emit(new Effect.Resign(epoch.number(), toWaiters, why));
+    }
+
+    private void look() {
+        lookedMs = step.nowMs();
         earlierEnd = lastEnd;
-        lastEnd = parts.log().end();
-        failingLooks = parts.hasFailingIndex().getAsBoolean() ? failingLooks + 1 : 0;
-        boolean isReady =
-                parts.primaryLog().isEstablished() && nowMs - quietSinceMs >= QUIET_PERIODS * settings.pingMs();
-        return isReady ? ifUnreachable().or(this::ifFull).or(this::ifImpaired).or(this::ifSlow) : Optional.empty();
+        lastEnd = step.storage().end();
+        failingLooks = step.storage().hasFailingIndex() ? failingLooks + 1 : 0;
+        slowNodes = speeds().slowNodes();
+        boolean isQuiet = step.nowMs() - quietSinceMs >= QUIET_PERIODS * settings.pingMs();
+        if (isQuiet && step.epoch().isEstablished() && settings.isAutomatic()) {
+            ifUnreachable()
+                    .or(this::ifFull)
+                    .or(this::ifImpaired)
+                    .or(this::ifSlow)
+                    .ifPresent(this::handOver);
+        }
     }
 
-    private Optional<Verdict> ifUnreachable() {
+    private void handOver(Transfer next) {
+        step.log(WARNING, "This primary hands over to " + next.to() + ", because " + next.why());
+        long catchUpMs = TIMEOUTS_TO_CATCH_UP * settings.timeoutMs();
+        Plan plan = new Plan(next.to(), catchUpMs, next.isForSlowness(), false, new CompletableFuture<>());
+        new LeadershipTransfer(plan, step, peers, elections).start();
+    }
+
+    private Optional<Transfer> ifUnreachable() {
         return successor(member -> peers.reports(member, report -> report.canLead() && report.has(Flag.OFFERS_TO_LEAD)))
                 .map(to -> new Transfer(
                         to,
@@ -147,32 +158,29 @@ final class Tenure {
     }
 
     /** The primary learns of other full disks sooner than the secondaries do. About a node that it does not reach, they know more. */
-    private Optional<Verdict> ifFull() {
-        long withRoom = peers.others().stream()
-                .filter(other -> !peers.reports(other, its -> its.has(Flag.FULL)))
-                .count();
-        return successor(member -> !parts.hasRoom().getAsBoolean() && withRoom >= peers.majority() && canLead(member))
+    private Optional<Transfer> ifFull() {
+        long withRoom =
+                peers.others().stream().filter(other -> !peers.isFull(other)).count();
+        return successor(member -> !step.storage().hasRoom() && withRoom >= peers.majority() && canLead(member))
                 .map(to -> new Transfer(to, "its disk is full", false));
     }
 
-    private Optional<Verdict> ifImpaired() {
+    private Optional<Transfer> ifImpaired() {
         return successor(member -> failingLooks > QUIET_PERIODS && canLead(member) && !isImpaired(member))
                 .map(to -> new Transfer(to, "its index of streams or idempotency keys fails", false));
     }
 
     /** Behind a link that cannot carry the load, no secondary catches up until the transfer stops the appends. */
-    private Optional<Verdict> ifSlow() {
-        NodeSpeeds speeds = speeds();
-        Optional<SlowNode> slow = speeds.slowNodes().stream()
+    private Optional<Transfer> ifSlow() {
+        Optional<SlowNode> slow = slowNodes.stream()
                 .filter(node -> node.member().equals(settings.self()))
                 .findFirst();
-        boolean isFarBehind = load.isFarBehind(clock.nowMs());
+        boolean isFarBehind = load.isFarBehind();
         boolean mayGo = slowPrimary.mayGo(epoch, startMs, slow, isFarBehind);
-        Optional<Verdict> transfer = slow.filter(
-                        any -> mayGo && !parts.log().holds().isInUse())
+        Optional<Transfer> transfer = slow.filter(any -> mayGo && !step.epoch().isHeld())
                 .flatMap(self -> successor(member -> canLead(member)
                                 && !isImpaired(member)
-                                && speeds.isQuickerThan(self, member)
+                                && speeds().isQuickerThan(self, member)
                                 && (hasCaughtUp(member) || isFarBehind || self.cause() == SlowNode.Cause.NETWORK))
                         .map(to -> new Transfer(to, self.describe(), true)));
         transfer.ifPresent(any -> slowPrimary.attempted());
@@ -183,16 +191,16 @@ final class Tenure {
      * The one choice of a successor, among the healthy followers that meet a condition. In this order, it prefers one that has room and
      * reaches a majority, has working indexes, has caught up, has not just failed as the primary, is quick, and holds most of the log.
      */
-    synchronized Optional<Member> successor(Predicate<Member> condition) {
+    Optional<Member> successor(Predicate<Member> condition) {
         return peers.others().stream()
-                .filter(parts.replication()::isHealthyFollower)
+                .filter(peers::isHealthyFollower)
                 .filter(condition)
                 .max(Comparator.comparing(this::canLead)
                         .thenComparing(member -> !isImpaired(member))
                         .thenComparing(this::hasCaughtUp)
                         .thenComparing(member -> !peers.reports(member, report -> report.has(Flag.YIELDING)))
                         .thenComparing(speeds()::isQuick)
-                        .thenComparingLong(parts.primaryLog()::held));
+                        .thenComparingLong(peers::held));
     }
 
     private boolean canLead(Member member) {
@@ -204,21 +212,24 @@ final class Tenure {
     }
 
     private boolean hasCaughtUp(Member member) {
-        return parts.primaryLog().held(member) >= earlierEnd;
+        return peers.held(member) >= earlierEnd;
     }
 
-    synchronized NodeSpeeds speeds() {
+    private NodeSpeeds speeds() {
         List<Member> members = new ArrayList<>(peers.others());
-        Map<Member, Timing> trips =
-                members.stream().collect(toMap(member -> member, member -> load.trips(member, clock.nowMs())));
-        Map<Member, NodeReport> reports = new HashMap<>(Map.of(settings.self(), own.get()));
+        Map<Member, Timing> trips = members.stream().collect(toMap(member -> member, load::trips));
+        Map<Member, NodeReport> reports = new HashMap<>(Map.of(settings.self(), own.write()));
         members.forEach(member -> peers.report(member).ifPresent(report -> reports.put(member, report)));
         members.add(0, settings.self());
         return new NodeSpeeds(settings.self(), members, reports, trips);
     }
 
+    List<SlowNode> slowNodes() {
+        return slowNodes;
+    }
+
     /** As {@link Standstill#stalledMs}. */
-    synchronized long stalledMs() {
-        return standstill.stalledMs(clock.nowMs());
+    long stalledMs() {
+        return standstill.stalledMs();
     }
 }

@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Describes the answers to vote requests, for operators. Reads the collections of the {@link VoteTally}, and is guarded
- * by its monitor.
+ * Describes the answers to vote requests, for operators. Reads the collections of the {@link VoteTally}.
  *
  * @param own the position of the candidate's log
  * @param votes the positions of the voters

@@ -37,8 +37,6 @@ import java.util.stream.Stream;
  * The candidate itself is incomplete if another member proves that its storage is an old copy. That member knows of
  * committed entries that the candidate lacks, or has followed an epoch of the candidate that the candidate does not
  * remember.
- *
- * <p>Thread-safe: guarded by its own monitor.
  */
 final class VoteTally {
 
@@ -104,7 +102,7 @@ final class VoteTally {
     }
 
     /** A member has voted for this node, and reports the position of its log. One node under two URLs counts once. */
-    synchronized void granted(Member member, LogPosition position) {
+    void granted(Member member, LogPosition position) {
         Optional<Member> alias = votes.entrySet().stream()
                 .filter(other -> !other.getKey().equals(member)
                         && other.getValue().node().equals(position.node()))
@@ -125,27 +123,27 @@ final class VoteTally {
      *
      * @param why shown to operators; a long reason is shortened
      */
-    synchronized void refused(Member member, String why) {
+    void refused(Member member, String why) {
         refusals.put(member, why.length() > MAX_REASON_LENGTH ? why.substring(0, MAX_REASON_LENGTH - 1) + "…" : why);
     }
 
     /** A member's vote no longer counts, until the member repeats it. */
-    synchronized void expired(Member member) {
+    void expired(Member member) {
         votes.remove(member);
     }
 
     /** The time to answer is over. */
-    synchronized void late() {
+    void late() {
         isLate = true;
     }
 
     /** The members that have voted for this node, in the order of their answers. */
-    synchronized List<Member> grantedBy() {
+    List<Member> grantedBy() {
         return List.copyOf(votes.keySet());
     }
 
     /** The other members without a vote for this node. */
-    synchronized List<Member> missing() {
+    List<Member> missing() {
         return without(votes);
     }
 
@@ -160,7 +158,7 @@ final class VoteTally {
      *
      * @param newLog the id of the new log if none exists
      */
-    synchronized Decision decide(UUID newLog) {
+    Decision decide(UUID newLog) {
         Set<UUID> logs = logs();
         if (logs.size() > 1) {
             return new Wait("the members hold different logs (" + summary.of(votes.keySet())
@@ -264,7 +262,7 @@ final class VoteTally {
      * The evidence that this node's storage is an old copy, although its own records are complete; empty if there is
      * none.
      */
-    synchronized Optional<String> oldCopyEvidence() {
+    Optional<String> oldCopyEvidence() {
         if (Voters.isOldCopy(own, own, votes.values())) {
             return Optional.of(
                     "another node knows that this one had acknowledged more than its " + own.end() + " entries");

@@ -1,6 +1,7 @@
 package io.replicatedlog.protocol;
 
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.ReplicatedLogException;
 import java.util.Locale;
@@ -61,6 +62,11 @@ public final class ReplicationRefusedException extends ReplicatedLogException {
         this.epoch = epoch;
         this.end = end;
         this.members = members;
+    }
+
+    /** @param end of the log of the node with this identity */
+    public static ReplicationRefusedException of(Reason reason, String message, Identity node, long end) {
+        return new ReplicationRefusedException(reason, message, node.currentEpoch(), node.epoch(), end, node.members());
     }
 
     public Reason reason() {

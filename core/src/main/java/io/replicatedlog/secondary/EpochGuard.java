@@ -262,7 +262,6 @@ final class EpochGuard {
     }
 
     private static ReplicationRefusedException refused(Identity identity, Reason reason, String message, long end) {
-        return new ReplicationRefusedException(
-                reason, message, identity.currentEpoch(), identity.epoch(), end, identity.members());
+        return ReplicationRefusedException.of(reason, message, identity, end);
     }
 }

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
@@ -486,16 +486,16 @@ public final class Replica {
     /**
      * Votes for this node itself, which becomes a candidate.
      *
-     * @param next chooses the epoch, given the highest that this node has voted in or followed; ends this node's
-     *     activities in lower ones. If it chooses none, this node does not vote
-     * @return the epoch
+     * @param begin ends this node's activities in lower epochs, or returns {@code false} if the vote is no longer wanted
+     * @return whether this node has voted; it does not if it has voted in or followed this epoch or a higher one
      * @throws StorageException if the vote could not be made durable
      */
-    public synchronized OptionalLong voteForItself(LongFunction<OptionalLong> next) {
-        OptionalLong chosen = next.apply(store.load().epoch());
-        chosen.ifPresent(epoch ->
-                fsyncTime.ofIdentity(() -> store.update(before -> before.voted(new Vote(epoch, before.node())))));
-        return chosen;
+    public synchronized boolean voteForItself(long epoch, BooleanSupplier begin) {
+        boolean votes = store.load().epoch() < epoch && begin.getAsBoolean();
+        if (votes) {
+            fsyncTime.ofIdentity(() -> store.update(before -> before.voted(new Vote(epoch, before.node()))));
+        }
+        return votes;
     }
 
     /**

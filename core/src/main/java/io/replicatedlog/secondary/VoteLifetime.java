@@ -33,9 +33,9 @@ public final class VoteLifetime {
         return new VoteLifetime(lifetimeMs, clock.nowMs() + lifetimeMs, clock);
     }
 
-    /** Returns whether a candidate must request a vote again. */
-    public boolean hasExpired(long requestedMs) {
-        return clock.nowMs() - requestedMs >= lifetimeMs;
+    /** After this time from its request, a candidate must request a vote again. */
+    public long ms() {
+        return lifetimeMs;
     }
 
     /** Returns whether a candidate may still count a vote of this node's previous process. */

@@ -12,7 +12,6 @@ import static io.replicatedlog.election.SampleMembers.number;
 import static io.replicatedlog.election.SampleNode.LAST_EPOCH;
 import static io.replicatedlog.election.SampleNode.TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.replicatedlog.election.Leadership.Role;
 import io.replicatedlog.election.SampleNode.Configured;
@@ -28,6 +27,7 @@ import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.storage.StorageChange;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -41,7 +41,7 @@ class ElectionRulesTest {
     private SampleNode node = new SampleNode(Configured.PLAIN).holding("a", "b").started();
 
     @AutoClose
-    private final LogLines lines = new LogLines(RecoveryReport.class);
+    private final LogLines lines = new LogLines(Leadership.class);
 
     @AutoClose
     private final LogLines ofLeadership = new LogLines(Leadership.class);
@@ -354,14 +354,15 @@ class ElectionRulesTest {
     void shouldAnswerWithAnEmptyPositionIfItHasNoLog() {
         node = new SampleNode(Configured.PLAIN).started();
 
-        assertThat(node.leadership.answerPreVote(request(hasNoLog(3)))).isEqualTo(hasNoLog(1));
+        assertThat(node.answersPreVote(request(hasNoLog(3)))).isCompletedWithValue(hasNoLog(1));
     }
 
     /** @return the reason of a refused pre-vote; empty if it was granted */
     private Optional<Reason> refusal(LogPosition candidate) {
-        ReplicationRefusedException refused = catchThrowableOfType(
-                ReplicationRefusedException.class, () -> node.leadership.answerPreVote(request(candidate)));
-        return Optional.ofNullable(refused).map(ReplicationRefusedException::reason);
+        CompletableFuture<LogPosition> response = node.answersPreVote(request(candidate));
+        return response.isCompletedExceptionally()
+                ? Optional.of(((ReplicationRefusedException) response.exceptionNow()).reason())
+                : Optional.empty();
     }
 
     private PreVoteRequest request(LogPosition candidate) {

@@ -12,36 +12,29 @@ import static io.replicatedlog.election.SampleMembers.knowsAcknowledged;
 import static io.replicatedlog.election.SampleMembers.member;
 import static io.replicatedlog.election.SampleMembers.members;
 import static io.replicatedlog.election.SampleMembers.node;
+import static io.replicatedlog.election.SampleNode.TIMEOUT_MS;
 import static io.replicatedlog.log.SampleRecords.append;
 import static io.replicatedlog.log.SampleRecords.messages;
 import static io.replicatedlog.log.SampleRecords.records;
 import static io.replicatedlog.log.SampleRecords.together;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.election.SampleNode.Configured;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.LogPosition;
-import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Vote;
-import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.protocol.CallSize;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotAcknowledgedException;
-import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.VoteRequest;
-import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.secondary.VoteLifetime;
-import io.replicatedlog.time.ManualTime;
-import java.util.ArrayList;
+import io.replicatedlog.storage.StorageChange;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,34 +43,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Elections of the first of three members, from its vote for itself to the result. */
 class ElectionTest {
 
-    private static final long TIMEOUT_MS = 1_000;
-
-    private final ManualTime time = new ManualTime();
-    private final Log log = new InMemoryLog(Long.MAX_VALUE);
-    private final IdentityStore identity = IdentityStore.inMemory(node(1));
-    private final Replica replica = new Replica(
-            log,
-            identity,
-            new CommittedOffset(0),
-            () -> {},
-            Replica.Listener.NONE,
-            new Random(1),
-            new Replica.ReorderBounds(10, 10_000),
-            VoteLifetime.of(TIMEOUT_MS, time),
-            time);
-    private final Log secondLog = logOf(5, "a", "b", "c");
-    private final FakeMember second = new FakeMember(2, secondLog);
-    private final FakeMember third = new FakeMember(3, logOf(5, "a"));
-    private final List<String> waits = new ArrayList<>();
-    private final List<VoteTally.Win> wins = new ArrayList<>();
-    private final List<Election.Lost> losses = new ArrayList<>();
-    private OptionalInt sufficient = OptionalInt.empty();
+    private SampleNode node;
+    private Log log;
+    private IdentityStore identity;
+    private FakeMember second;
+    private FakeMember third;
     private int memberCount = 3;
     private long uptimeMs = 2 * TIMEOUT_MS;
-    private Election election;
 
     @AutoClose
-    private final LogLines lines = new LogLines(Election.class);
+    private final LogLines lines = new LogLines(Leadership.class);
+
+    ElectionTest() {
+        create(Configured.MANUAL);
+    }
+
+    private void create(Configured configured) {
+        node = new SampleNode(configured, clock -> VoteLifetime.of(TIMEOUT_MS, clock));
+        log = node.log;
+        identity = node.identity;
+        second = node.second;
+        third = node.third;
+        Stream.of("a", "b", "c").forEach(message -> append(second.log(), 5, message));
+        append(third.log(), 5, "a");
+    }
 
     // --- vote requests
 
@@ -89,7 +78,7 @@ class ElectionTest {
                 new VoteRequest(new Vote(EPOCH, node(1)), member(1).url(), Optional.of(LOG), Optional.of(members(3)));
         assertThat(second.voteRequests()).containsExactly(request);
         assertThat(third.voteRequests()).containsExactly(request);
-        assertThat(waits).last().asString().contains("votes missing for epoch 9: 1");
+        assertThat(reason()).contains("votes missing for epoch 9: 1");
     }
 
     @Test
@@ -97,31 +86,32 @@ class ElectionTest {
         memberCount = 4;
         start(holds(1, 5, 2), "a", "b");
         second.grantsVote(holds(2, 5, 2));
-        time.advance(2 * TIMEOUT_MS);
+        second.acceptsClaims();
+        third.acceptsClaims();
+        node.passes(2 * TIMEOUT_MS);
 
         third.grantsVote(holds(3, 5, 1));
         tick();
-        assertThat(wins).isEmpty();
+        assertOpen();
 
         second.grantsVote(holds(2, 5, 2));
         third.grantsVote(holds(3, 5, 1));
         tick();
-        assertThat(wins).hasSize(1);
+        assertWon();
     }
 
     @Test
     void shouldNotLeadWhileAVoteThatItHasForgottenCanCount() {
-        uptimeMs = 2 * TIMEOUT_MS - 1;
+        uptimeMs = TIMEOUT_MS;
         start(isIncomplete(1, 5, 1), "a");
         second.grantsVote(holds(2, 5, 3));
         third.grantsVote(holds(3, 5, 1));
-        tick();
-        assertThat(wins).isEmpty();
+        node.passes(TIMEOUT_MS - 1);
+        assertOpen();
 
-        time.advance(1);
-        tick();
+        node.passes(1);
 
-        assertThat(wins).hasSize(1);
+        assertWon();
     }
 
     /** A member that holds entries of another log does not vote for a candidate that names its own. */
@@ -140,7 +130,7 @@ class ElectionTest {
         tick();
         assertThat(second.voteRequests()).hasSize(2);
         assertThat(third.voteRequests()).as("one under way").hasSize(1);
-        assertThat(waits).last().asString().contains("http://node2:8080 (status 503)");
+        assertThat(reason()).contains("http://node2:8080 (status 503)");
         second.grantsVote(holds(2, 5, 1));
         tick();
 
@@ -156,14 +146,12 @@ class ElectionTest {
         third.grantsVote(holds(3, 5, 1));
         tick();
 
-        assertThat(wins).hasSize(1);
-        assertThat(wins.get(0).electionResult().currentEpoch()).isEqualTo(new Epoch(LOG, EPOCH));
-        assertThat(election.isDecided()).isTrue();
+        assertWon();
+        assertThat(node.primaryLog.currentEpoch()).contains(new Epoch(LOG, EPOCH));
         second.grantsVote(holds(2, 5, 3));
-        election.late();
-        tick();
+        node.passes(TIMEOUT_MS);
 
-        assertThat(wins).hasSize(1);
+        assertWon();
         assertThat(messages(log)).containsExactly("a", "b");
         assertThat(second.pages()).isEmpty();
         assertThat(third.pages()).isEmpty();
@@ -175,12 +163,12 @@ class ElectionTest {
         assertThat(second.pages()).containsExactly(1L);
         second.sendsPage();
         tick();
-        assertThat(wins).isEmpty();
+        assertOpen();
         second.sendsPage();
         tick();
 
         assertThat(messages(log)).containsExactly("a", "b", "c");
-        assertThat(wins).extracting(VoteTally.Win::source).containsExactly(Optional.of(member(2)));
+        assertWon();
     }
 
     @Test
@@ -191,44 +179,43 @@ class ElectionTest {
         third.grantsVote(holds(3, 5, 1));
         tick();
 
-        assertThat(wins).hasSize(1);
+        assertWon();
         assertThat(messages(log)).containsExactly("a");
     }
 
     @Test
     void shouldTruncateAnIncompleteAppendOfTheCopiedLog() {
-        secondLog.append(records(together(3, 5, "d", "e", "f").subList(0, 2)));
+        second.log().append(records(together(3, 5, "d", "e", "f").subList(0, 2)));
         start(holds(1, 5, 1), "a");
         second.grantsVote(holds(2, 5, 5));
         tick();
 
-        assertThat(wins).hasSize(1);
+        assertWon();
         assertThat(messages(log)).containsExactly("a", "b", "c");
     }
 
     @Test
     void shouldCreateALogOnceEveryMemberHasReportedThatItHasNone() {
+        create(Configured.MANUAL_CREATES_LOG);
         start(hasNoLog(1));
 
         second.grantsVote(hasNoLog(2));
         third.grantsVote(hasNoLog(3));
         tick();
 
-        assertThat(wins)
-                .extracting(win -> win.electionResult().currentEpoch())
-                .containsExactly(new Epoch(NEW_LOG, EPOCH));
+        assertThat(node.primaryLog.currentEpoch()).contains(new Epoch(NEW_LOG, EPOCH));
     }
 
     @Test
     void shouldWinWithTheVotesThatAnOperatorAllowsOnceTheTimeIsOver() {
-        sufficient = OptionalInt.of(0);
+        create(Configured.MANUAL.allows(0));
         start(holds(1, 5, 1), "a");
-        assertThat(wins).isEmpty();
+        assertOpen();
 
-        election.late();
-        tick();
+        node.passes(TIMEOUT_MS);
 
-        assertThat(wins).extracting(win -> win.risk().isPresent()).containsExactly(true);
+        assertWon();
+        assertThat(node.leadership.risk()).isPresent();
     }
 
     // --- an interrupted copy
@@ -236,7 +223,7 @@ class ElectionTest {
     @Test
     void shouldStoreThatItIsIncompleteBeforeItCopies() {
         second.delaysPages();
-        start(identity(holds(1, 5, 1), 1, 3, EPOCH), "a");
+        start(identity(holds(1, 5, 1), 1, 3, EPOCH - 1), "a");
         second.grantsVote(commits(3, holds(2, 5, 3)));
         third.grantsVote(holds(3, 5, 1));
         tick();
@@ -256,7 +243,7 @@ class ElectionTest {
         tick();
 
         second.sendsPage();
-        election.giveUp();
+        giveUp();
         tick();
 
         assertThat(messages(log)).containsExactly("a");
@@ -269,9 +256,9 @@ class ElectionTest {
     /** Another member knows how much the node had acknowledged, and could take the truncation for a loss. */
     @Test
     void shouldNotBeTakenForAnOldCopyAfterAnInterruptedCopy() {
-        secondLog.truncate(1);
-        append(secondLog, 6, "x");
-        append(secondLog, 6, "y");
+        second.log().truncate(1);
+        append(second.log(), 6, "x");
+        append(second.log(), 6, "y");
         second.delaysPages();
         start(holds(1, 5, 3), "a", "b", "c");
         second.grantsVote(holds(2, 6, 3));
@@ -280,7 +267,7 @@ class ElectionTest {
         second.failsPage(new MismatchException(1, 5));
         tick();
         second.sendsPage();
-        election.giveUp();
+        giveUp();
         tick();
 
         LogPosition other = knowsAcknowledged(1, 3, holds(3, 5, 1));
@@ -299,10 +286,10 @@ class ElectionTest {
         second.refusesVote(epoch);
         tick();
 
-        assertThat(losses).containsExactly(new Election.Lost("http://node2:8080 is in epoch " + epoch, epoch));
+        assertLost("http://node2:8080 is in epoch " + epoch);
         third.grantsVote(holds(3, 5, 1));
         tick();
-        assertThat(wins).as("after a late vote").isEmpty();
+        assertLost("lost");
         assertThat(third.voteRequests()).hasSize(1);
     }
 
@@ -315,8 +302,7 @@ class ElectionTest {
         third.grantsVote(holds(3, 5, 1));
         tick();
 
-        assertThat(losses).isEmpty();
-        assertThat(wins).hasSize(1);
+        assertWon();
     }
 
     @Test
@@ -326,25 +312,20 @@ class ElectionTest {
         second.failsPage(new NotAcknowledgedException("status 503", false));
         tick();
 
-        assertThat(losses).singleElement().satisfies(lost -> {
-            assertThat(lost.why()).contains("http://node2:8080", "status 503");
-            assertThat(lost.higherEpoch()).isZero();
-        });
-        assertThat(wins).isEmpty();
+        assertLost("copying the log of http://node2:8080 failed: status 503");
     }
 
     @Test
-    void shouldLoseIfItVotesInAHigherEpochDuringTheCopy() {
+    void shouldGiveUpIfItVotesInAHigherEpochDuringTheCopy() {
         startCopy();
-        replica.vote(new VoteRequest(
+        node.replica.vote(new VoteRequest(
                 new Vote(EPOCH + 1, node(3)), member(3).url(), Optional.of(LOG), Optional.of(members(3))));
 
         second.sendsPage();
         tick();
 
         assertThat(messages(log)).containsExactly("a");
-        assertThat(wins).isEmpty();
-        assertThat(losses).hasSize(1);
+        assertOpen();
     }
 
     // --- an election that was given up
@@ -354,29 +335,26 @@ class ElectionTest {
         start(holds(1, 5, 1), "a");
         third.failsVoteRequest(new NotAcknowledgedException("status 503", false));
 
-        assertThat(election.giveUp()).isTrue();
+        node.leadership.onStorageChange(new StorageChange(true));
         second.grantsVote(holds(2, 5, 3));
         tick();
 
         assertThat(third.voteRequests()).hasSize(1);
-        assertThat(wins).isEmpty();
-        assertThat(losses).isEmpty();
+        assertOpen();
         assertThat(second.pages()).isEmpty();
-        assertThat(election.giveUp()).isFalse();
     }
 
     @Test
     void shouldStoreNoEntriesAfterItWasGivenUp() {
         startCopy();
 
-        election.giveUp();
+        giveUp();
         second.sendsPage();
         tick();
 
         assertThat(messages(log)).containsExactly("a");
         assertThat(second.pages()).hasSize(1);
-        assertThat(wins).isEmpty();
-        assertThat(losses).isEmpty();
+        assertOpen();
     }
 
     /** The node has one entry, and copies the other two of the second member; the test sends the pages. */
@@ -385,68 +363,49 @@ class ElectionTest {
         start(holds(1, 5, 1), "a");
         second.grantsVote(holds(2, 5, 3));
         tick();
-        assertThat(wins).isEmpty();
+        assertOpen();
     }
 
     private void start(LogPosition own, String... messages) {
-        start(identity(own, 2, 3, EPOCH), messages);
+        start(identity(own, 2, memberCount, EPOCH - 1), messages);
     }
 
     private void start(Identity own, String... messages) {
-        time.advance(uptimeMs);
+        node.passes(uptimeMs);
         identity.update(before -> own);
         for (String message : messages) {
             append(log, own.matched(), message);
         }
-        Map<Member, FakeMember> others =
-                Map.of(member(2), second, member(3), third, member(4), new FakeMember(4, logOf(5)));
-        election = new Election(
-                EPOCH,
-                new Voters(member(1), members(memberCount), true, false, false, sufficient),
-                log,
-                identity,
-                replica,
-                others::get,
-                source -> new CallSize(1_000_000),
-                new Leadership.Environment(task -> time.after(0, task), time, time, new Random(1), () -> NEW_LOG),
-                new Election.Listener() {
-                    @Override
-                    public void waiting(String why) {
-                        waits.add(why);
-                    }
-
-                    @Override
-                    public void refused(ReplicationRefusedException refusal) {
-                        // Only the node learns from a refusal.
-                    }
-
-                    @Override
-                    public void ended(Election over, Election.Result result) {
-                        recordResult(over, result);
-                    }
-                });
-        tick();
-    }
-
-    private void recordResult(Election over, Election.Result result) {
-        assertThat(over).isSameAs(election);
-        if (result instanceof Election.Won won) {
-            wins.add(won.decision());
-        } else if (result instanceof Election.Lost lost) {
-            losses.add(lost);
-        }
+        node.leadership.startElection(Optional.empty());
+        node.leadership.start();
+        node.passes(0);
     }
 
     private void tick() {
-        election.requestVotes();
-        time.advance(0);
+        node.passes(TIMEOUT_MS / 8);
     }
 
-    private static Log logOf(long epoch, String... messages) {
-        Log log = new InMemoryLog(Long.MAX_VALUE);
-        for (String message : messages) {
-            append(log, epoch, message);
-        }
-        return log;
+    private void giveUp() {
+        node.livenessFailure = Optional.of("the disk hangs");
+        tick();
+    }
+
+    private String reason() {
+        return node.readOnlyMode.reason().orElseThrow();
+    }
+
+    private void assertWon() {
+        assertThat(node.electionResults).containsExactly(true);
+    }
+
+    private void assertOpen() {
+        assertThat(node.electionResults).isEmpty();
+        assertThat(node.primaryLog.currentEpoch()).isEmpty();
+    }
+
+    private void assertLost(String... why) {
+        assertThat(node.electionResults).containsExactly(false);
+        assertThat(node.primaryLog.currentEpoch()).isEmpty();
+        assertThat(reason()).contains(why);
     }
 }

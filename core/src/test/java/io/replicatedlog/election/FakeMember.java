@@ -54,6 +54,10 @@ final class FakeMember implements UnaskedPeer {
         this.log = log;
     }
 
+    Log log() {
+        return log;
+    }
+
     // --- requests
 
     @Override
@@ -135,6 +139,10 @@ final class FakeMember implements UnaskedPeer {
 
     boolean hasPendingPing() {
         return ping != null && !ping.isDone();
+    }
+
+    CompletableFuture<LogPosition> pendingPreVote() {
+        return preVote;
     }
 
     /** Grants the pre-vote. */

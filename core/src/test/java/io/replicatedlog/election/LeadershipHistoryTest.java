@@ -10,7 +10,13 @@ import org.junit.jupiter.api.Test;
 
 class LeadershipHistoryTest {
 
-    private final LeadershipHistory history = new LeadershipHistory();
+    private LeadershipHistory history = LeadershipHistory.NONE;
+
+    private boolean add(Change change) {
+        boolean isChanged = history.isChangedBy(change);
+        history = isChanged ? history.with(change) : history;
+        return isChanged;
+    }
 
     private static Change primary(int member, long epoch) {
         return new Change(1_000 * epoch, epoch, Optional.of(member(member)));
@@ -22,9 +28,9 @@ class LeadershipHistoryTest {
 
     @Test
     void shouldListTheNewestChangeFirst() {
-        assertThat(history.add(primary(1, 5))).isTrue();
-        assertThat(history.add(noPrimary(6))).isTrue();
-        assertThat(history.add(primary(2, 6))).isTrue();
+        assertThat(add(primary(1, 5))).isTrue();
+        assertThat(add(noPrimary(6))).isTrue();
+        assertThat(add(primary(2, 6))).isTrue();
 
         assertThat(history.changes()).containsExactly(primary(2, 6), noPrimary(6), primary(1, 5));
         assertThat(history.current()).contains(primary(2, 6));
@@ -32,15 +38,15 @@ class LeadershipHistoryTest {
 
     @Test
     void shouldIgnoreTheSamePrimaryInTheSameEpoch() {
-        assertThat(history.add(noPrimary(4))).isFalse();
-        history.add(primary(1, 5));
+        assertThat(add(noPrimary(4))).isFalse();
+        add(primary(1, 5));
 
-        assertThat(history.add(new Change(9_999, 5, Optional.of(member(1)))))
+        assertThat(add(new Change(9_999, 5, Optional.of(member(1)))))
                 .as("the same epoch")
                 .isFalse();
-        assertThat(history.add(primary(1, 6))).as("another epoch").isTrue();
-        history.add(noPrimary(7));
-        assertThat(history.add(noPrimary(8))).isFalse();
+        assertThat(add(primary(1, 6))).as("another epoch").isTrue();
+        add(noPrimary(7));
+        assertThat(add(noPrimary(8))).isFalse();
 
         assertThat(history.current()).isEmpty();
         assertThat(history.changes()).containsExactly(noPrimary(7), primary(1, 6), primary(1, 5));
@@ -49,7 +55,7 @@ class LeadershipHistoryTest {
     @Test
     void shouldKeepTheLastChanges() {
         for (int epoch = 1; epoch <= 100; epoch++) {
-            history.add(primary(1, epoch));
+            add(primary(1, epoch));
         }
 
         assertThat(history.changes()).hasSize(20).startsWith(primary(1, 100)).endsWith(primary(1, 81));
@@ -58,8 +64,8 @@ class LeadershipHistoryTest {
     @Test
     void shouldKeepTheLastGapIfTheNextEpochHasNone() {
         assertThat(history.lastGapMs()).isEmpty();
-        history.establishedAfter(OptionalLong.of(1_700));
-        history.establishedAfter(OptionalLong.empty());
+        history = history.establishedAfter(OptionalLong.of(1_700));
+        history = history.establishedAfter(OptionalLong.empty());
 
         assertThat(history.lastGapMs()).hasValue(1_700);
     }

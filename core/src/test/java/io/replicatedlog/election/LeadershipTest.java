@@ -16,6 +16,7 @@ import io.replicatedlog.identity.Vote;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.ReplicationRefusedException;
+import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.runtime.RequestRefusedException;
@@ -97,6 +98,7 @@ class LeadershipTest {
         CompletableFuture<Outcome> waiting = node.appends("c", 3);
 
         node.leadership.startElection(Optional.empty());
+        node.passes(0);
 
         assertThat(node.stored().epoch()).isGreaterThan(first);
         assertThat(node.primaryLog.currentEpoch()).isEmpty();
@@ -159,6 +161,56 @@ class LeadershipTest {
 
         assertThat(node.role()).isEqualTo(Role.PRIMARY);
         assertThat(node.readOnlyMode.reason()).isEmpty();
+    }
+
+    // --- events that come late
+
+    @Test
+    void shouldNotOutbidARivalOfWhichTheRulesHaveNotLearnedYet() {
+        node.startsPreVote();
+        node.third.refusesPreVote(Reason.FENCED, 20);
+        node.second.grantsPreVote(node.position()); // the write of a vote in epoch 21 is due
+
+        node.votesFor(3, 10);
+
+        assertThat(node.stored().vote()).contains(new Vote(10, node(3)));
+        assertThat(node.role()).isEqualTo(Role.SECONDARY);
+    }
+
+    @Test
+    void shouldGiveUpWithItsStorageBeforeTheRulesLearnOfTheFailure() {
+        node.startsPreVote();
+        node.second.grantsPreVote(node.position());
+
+        node.leadership.onStorageChange(new StorageChange(true));
+        node.passes(0);
+
+        assertThat(node.stored().epoch()).isEqualTo(LAST_EPOCH);
+        assertThat(node.role()).isEqualTo(Role.SECONDARY);
+    }
+
+    @Test
+    void shouldCountNoPreVoteOfAnEarlierRound() {
+        node.startsPreVote();
+        CompletableFuture<LogPosition> first = node.second.pendingPreVote();
+        node.startsPreVote();
+
+        first.complete(node.position());
+        node.passes(0);
+
+        assertThat(node.electionEpochs()).isEmpty();
+    }
+
+    @Test
+    void shouldKnowItsPrimaryFromBatchesAloneIfNoTickComes() {
+        node = new SampleNode(Configured.PLAIN).holding("a");
+
+        for (int batch = 0; batch < 20; batch++) {
+            node.receivesHeartbeat(2, LAST_EPOCH);
+            node.passes(TIMEOUT_MS / 4);
+
+            assertThat(node.leadership.primary()).contains(member(2));
+        }
     }
 
     // --- an unhealthy primary

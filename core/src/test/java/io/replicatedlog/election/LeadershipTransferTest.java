@@ -6,6 +6,7 @@ import static io.replicatedlog.election.SampleNode.TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.election.Leadership.Transfer;
 import io.replicatedlog.election.SampleNode.Configured;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
@@ -22,14 +23,14 @@ class LeadershipTransferTest {
     void shouldAcceptAppendsAgainIfTheOtherMemberDoesNotWin() {
         node.becomesPrimary();
 
-        CompletableFuture<Boolean> transferred =
+        CompletableFuture<Transfer> transferred =
                 node.leadership.transferLeadership(member(2)).toCompletableFuture();
         node.passes(TIMEOUT_MS);
         assertThat(node.second.transfers()).hasSize(1);
         assertThat(node.readOnlyMode.isFor(Cause.TRANSFER)).isTrue();
         node.passes(TIMEOUT_MS);
 
-        assertThat(transferred).isCompletedWithValue(false);
+        assertThat(transferred).isCompletedWithValue(Transfer.FAILED);
         assertThat(node.readOnlyMode.isFor(Cause.TRANSFER)).isFalse();
     }
 
@@ -47,7 +48,7 @@ class LeadershipTransferTest {
     void shouldTransferLeadershipOnStopOnceTheOtherMemberHasCaughtUp() {
         node.becomesPrimary();
         node.appends("not sent yet", 1);
-        CompletableFuture<Boolean> transferred = node.stops();
+        CompletableFuture<Transfer> transferred = node.stops();
         node.passes(TIMEOUT_MS / 4);
         assertThat(node.second.transfers()).isEmpty();
 
@@ -58,14 +59,15 @@ class LeadershipTransferTest {
                 .containsExactly(node.stored().currentEpoch().orElseThrow());
         assertThat(transferred).isNotDone();
         node.second.startsItsElection();
+        node.passes(0);
         assertThat(node.role()).as("although the successor has not called").isEqualTo(Leadership.Role.SECONDARY);
         node.passes(10);
-        assertThat(transferred).isCompletedWithValue(true);
+        assertThat(transferred).isCompletedWithValue(Transfer.DONE);
     }
 
     @Test
     void shouldTransferNothingOnStopIfItIsNotThePrimary() {
-        assertThat(node.stops()).isCompletedWithValue(true);
+        assertThat(node.stops()).isCompletedWithValue(Transfer.NO_SUCCESSOR);
     }
 
     @Test
@@ -83,8 +85,8 @@ class LeadershipTransferTest {
     void shouldStartNoElectionWhileItStops() {
         node.stops();
 
-        assertThatThrownBy(() -> node.leadership.startElection(Optional.empty()))
-                .isInstanceOf(ReplicationRefusedException.class);
+        assertThatThrownBy(node.leadership.startElection(Optional.empty()).toCompletableFuture()::join)
+                .hasCauseInstanceOf(ReplicationRefusedException.class);
 
         assertThat(node.stored().epoch()).isEqualTo(LAST_EPOCH);
     }

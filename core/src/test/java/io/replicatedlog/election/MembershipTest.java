@@ -305,14 +305,9 @@ class MembershipTest {
     private Members started(Identity stored, Members configured) {
         SampleNode restarted = new SampleNode(Configured.PLAIN);
         restarted.identity.update(any -> stored);
-        new Membership(
-                        NOW,
-                        Optional.ofNullable(configured),
-                        restarted.parts,
-                        restarted.environment,
-                        TIMEOUT_MS,
-                        any -> null)
-                .followOwnAddress();
+        ElectionSettings settings = new ElectionSettings(
+                NOW, Optional.ofNullable(configured), false, false, false, true, true, TIMEOUT_MS, TIMEOUT_MS, 1);
+        new Membership(settings, restarted.parts, restarted.environment, any -> null).followOwnAddress();
         return restarted.identity.load().members().orElseThrow();
     }
 

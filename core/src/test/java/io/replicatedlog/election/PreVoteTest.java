@@ -10,14 +10,12 @@ import static io.replicatedlog.election.SampleMembers.isIncomplete;
 import static io.replicatedlog.election.SampleMembers.knowsAcknowledged;
 import static io.replicatedlog.election.SampleMembers.member;
 import static io.replicatedlog.election.SampleMembers.members;
-import static io.replicatedlog.election.SampleMembers.node;
 import static io.replicatedlog.election.SampleMembers.number;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import java.util.HashMap;
 import java.util.List;
@@ -35,8 +33,6 @@ class PreVoteTest {
     private final Map<Member, FakeMember> others = new HashMap<>();
     private boolean createsLog = true;
     private OptionalInt sufficient = OptionalInt.empty();
-    private PreVoteRequest request;
-    private int answers;
 
     /**
      * A row of the decision table.
@@ -88,7 +84,6 @@ class PreVoteTest {
 
         assertThat(preVote.isWon(false)).isEqualTo(row.isWon());
         assertThat(preVote.isWon(true)).isEqualTo(row.isWon());
-        assertThat(answers).isEqualTo(row.granted().size());
     }
 
     @Test
@@ -100,14 +95,6 @@ class PreVoteTest {
         other(3).grantsPreVote(hasNoLog(3));
 
         assertThat(preVote.isWon(true)).isFalse();
-    }
-
-    @Test
-    void shouldSendTheSameRequestToEveryOtherMember() {
-        start(3, holds(1, 5, 9));
-
-        assertThat(other(2).preVoteRequests()).containsExactly(request);
-        assertThat(other(3).preVoteRequests()).containsExactly(request);
     }
 
     @Test
@@ -211,11 +198,11 @@ class PreVoteTest {
         for (int number = 2; number <= nodes; number++) {
             others.put(member(number), new FakeMember(number, new InMemoryLog(1)));
         }
-        request = new PreVoteRequest(
-                node(1), member(1).url(), Optional.of(LOG), own.matched(), own.end(), Optional.empty());
-        PreVote preVote =
-                new PreVote(new Voters(member(1), members(nodes), createsLog, false, false, sufficient), own, request);
-        preVote.requestPreVotes(others::get, Runnable::run, refused -> {}, () -> answers++);
+        PreVote preVote = new PreVote(new Voters(member(1), members(nodes), createsLog, false, false, sufficient), own);
+        others.forEach((member, other) -> other.requestPreVote(preVote.request())
+                .whenComplete((position, failure) -> Optional.ofNullable(failure)
+                        .ifPresentOrElse(
+                                cause -> preVote.failed(member, cause), () -> preVote.granted(member, position))));
         return preVote;
     }
 

@@ -35,6 +35,7 @@ import io.replicatedlog.primary.ReplicationProgress;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.ReadLevel;
@@ -46,6 +47,7 @@ import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.time.Backoff;
+import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.ManualTime;
 import io.replicatedlog.tracing.Tracing;
 import java.util.ArrayList;
@@ -58,6 +60,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The first of three members with all parts that leadership uses, wired as in the product; tests drive its time. */
 final class SampleNode {
@@ -117,6 +120,10 @@ final class SampleNode {
     }
 
     SampleNode(Configured configured) {
+        this(configured, any -> VoteLifetime.NONE);
+    }
+
+    SampleNode(Configured configured, Function<Clock, VoteLifetime> voteLifetime) {
         time.setWallClock(-1_000_000_000); // keeps epochs small
         PendingAppends pending = new PendingAppends(List.of(), committed, Runnable::run);
         Member self = configured.isMember() ? member(1) : member(9);
@@ -137,7 +144,7 @@ final class SampleNode {
                 listener(),
                 new Random(1),
                 new Replica.ReorderBounds(10, 10_000),
-                VoteLifetime.NONE,
+                voteLifetime.apply(time),
                 time);
         Heartbeats heartbeats = new Heartbeats(
                 any -> () -> CompletableFuture.completedFuture(Optional.empty()),
@@ -189,21 +196,20 @@ final class SampleNode {
                 readOnlyMode,
                 others::get,
                 listenerOfLeadership());
-        environment = new Leadership.Environment(this::execute, time, time, withConsecutiveEpochs(), () -> NEW_LOG);
-        leadership = new Leadership(
-                new Leadership.Settings(
-                        self,
-                        Optional.of(members(3)),
-                        configured.createsLog(),
-                        false,
-                        configured.isFixed(),
-                        configured.isAutomatic(),
-                        true,
-                        TIMEOUT_MS,
-                        2 * TIMEOUT_MS,
-                        1_000_000),
-                parts,
-                environment);
+        environment = new Leadership.Environment(
+                this::execute, Runnable::run, time, time, withConsecutiveEpochs(), () -> NEW_LOG);
+        ElectionSettings settings = new ElectionSettings(
+                self,
+                Optional.of(members(3)),
+                configured.createsLog(),
+                false,
+                configured.isFixed(),
+                configured.isAutomatic(),
+                true,
+                TIMEOUT_MS,
+                2 * TIMEOUT_MS,
+                1_000_000);
+        leadership = new Leadership(settings, parts, environment);
         reads = new LinearizableReads(
                 self,
                 READ_TIMEOUT_MS,
@@ -343,6 +349,7 @@ final class SampleNode {
     /** Another member sends a batch as the primary of this epoch, which started at the end of this node's log. */
     void receivesHeartbeat(int primary, long epoch) {
         replica.receive(heartbeat(primary, epoch));
+        passes(0);
     }
 
     Batch heartbeat(int primary, long epoch) {
@@ -364,11 +371,26 @@ final class SampleNode {
 
     /** Another member requests a vote in this epoch. */
     LogPosition votesFor(int candidate, long epoch) {
-        return replica.vote(new VoteRequest(
+        LogPosition position = replica.vote(new VoteRequest(
                 new Vote(epoch, node(candidate)),
                 member(candidate).url(),
                 Optional.of(LOG),
                 identity.load().members()));
+        passes(0);
+        return position;
+    }
+
+    /** Another member asks for a pre-vote. The primary, if this node has one, responds to the ping that this causes. */
+    CompletableFuture<LogPosition> answersPreVote(PreVoteRequest request) {
+        CompletableFuture<LogPosition> response =
+                leadership.receivePreVote(request).toCompletableFuture();
+        passes(0);
+        if (!response.isDone()) {
+            second.answersPingAs(2);
+            passes(0);
+        }
+        assertThat(response).isDone();
+        return response;
     }
 
     /** A client appends with this write concern. */
@@ -389,7 +411,7 @@ final class SampleNode {
     }
 
     /** The process stops. */
-    CompletableFuture<Boolean> stops() {
+    CompletableFuture<Leadership.Transfer> stops() {
         leadership.stop();
         return leadership.transferLeadershipOnStop().toCompletableFuture();
     }

@@ -160,6 +160,22 @@ final class Machine implements Clock, Scheduler, Executor {
         }
     }
 
+    /**
+     * Brings the events of the next process to the queue of its leadership. Some are held up, as on a thread that has lost its processor, so
+     * that later ones overtake them, and the log and the identity change before the rules learn why.
+     */
+    Executor arrivals() {
+        int process = incarnation;
+        return arrival -> {
+            if (!run.isHealed() && run.random.nextInt(6) == 0) {
+                run.time.after(
+                        run.random.nextInt(run.random.nextInt(10) == 0 ? 400 : 40), () -> execute(process, arrival));
+            } else {
+                execute(process, arrival);
+            }
+        };
+    }
+
     void jumpClock(long byMs) {
         clockErrorMs += byMs;
     }

@@ -13,6 +13,7 @@ import io.replicatedlog.storage.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 
 /** The disk of a machine, with its faults, and the storage that the present process has opened on it. */
@@ -21,6 +22,9 @@ final class NodeDisk {
     private static final long CAPACITY_BYTES = 100_000_000;
     private static final long RESERVE_BYTES = 2_000;
     private static final List<Thrown> THROWN = List.of(Thrown.IO_EXCEPTION, Thrown.RUNTIME_EXCEPTION, Thrown.ERROR);
+
+    /** Set by a test whose figures depend on it. */
+    OptionalInt segmentBytes = OptionalInt.empty();
 
     private final Machine machine;
     private final Run run;
@@ -89,8 +93,8 @@ final class NodeDisk {
 
     /** Draws the size of a segment, which may change with each start. */
     private Storage.Bounds bounds() {
-        return new Storage.Bounds(
-                new SegmentedLog.Limits(500 + run.random.nextInt(2_000), RESERVE_BYTES), run.pace.diskTimeoutMs());
+        int bytes = segmentBytes.orElseGet(() -> 500 + run.random.nextInt(2_000));
+        return new Storage.Bounds(new SegmentedLog.Limits(bytes, RESERVE_BYTES), run.pace.diskTimeoutMs());
     }
 
     /** Forgets the storage, because the process has ended. */

@@ -73,7 +73,12 @@ final class NodeFactory {
                 connections(),
                 new ReplicatedLogNode.Runtime(
                         new ReplicatedLogNode.Threads(
-                                machine::executeInPool, machine, machine, machine::executeOnDisk, Runnable::run),
+                                machine::executeInPool,
+                                machine,
+                                machine,
+                                machine::executeOnDisk,
+                                Runnable::run,
+                                machine.arrivals()),
                         machine,
                         machine,
                         run.kind == Kind.EQUAL_EPOCHS ? new EqualEpochSteps(run.random) : run.random,

@@ -7,7 +7,6 @@ import io.replicatedlog.election.Membership;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException;
 import java.util.List;
 import java.util.Optional;
@@ -42,13 +41,7 @@ final class Operator {
     /** Lets a node start an election without a pre-vote. Its log may be behind the logs of other nodes. */
     void startElection(Node node) {
         if (node.knowsLog()) {
-            node.machine.execute(() -> {
-                try {
-                    node.process().leadership().startElection(Optional.empty());
-                } catch (ReplicationRefusedException | StorageException e) {
-                    // The node cannot become the primary now.
-                }
-            });
+            node.machine.execute(() -> node.process().leadership().startElection(Optional.empty()));
         }
     }
 

@@ -144,19 +144,16 @@ class RemoteNode implements Peer {
     public CompletionStage<NodeReport> ping(Ping ping) {
         Node called = called();
         int bytes = ping.isPadded() ? Ping.PADDING_BYTES / 20 : 0; // to the scale of a PacedCluster
-        return call(
-                () -> called.process().leadership().receivePing(ping), false, new Wire.Sizes<>(bytes, any -> bytes));
+        return wire().call(
+                        () -> called.process().leadership().receivePing(ping),
+                        false,
+                        new Wire.Sizes<>(bytes, any -> bytes));
     }
 
     @Override
     public CompletionStage<Void> startElection(Handover handover) {
         Node called = called();
-        return call(
-                () -> {
-                    called.process().leadership().startElection(Optional.of(handover));
-                    return null;
-                },
-                true);
+        return wire().call(() -> called.process().leadership().startElection(Optional.of(handover)), true);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static io.replicatedlog.simulation.PacedCluster.MBIT_PER_SECOND;
 import static io.replicatedlog.simulation.PacedCluster.MEGABYTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.election.Leadership;
 import io.replicatedlog.erasure.ErasureRequests;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
@@ -233,7 +234,7 @@ class SlownessWithOtherFaultsTest {
             Node primary = paced.start();
             Node successor = paced.others(primary).get(0);
             paced.setFsyncMs(fsyncMs);
-            CompletableFuture<Boolean> reported = new CompletableFuture<>();
+            CompletableFuture<Leadership.Transfer> reported = new CompletableFuture<>();
 
             primary.machine.execute(() -> primary.process()
                     .leadership()
@@ -242,7 +243,7 @@ class SlownessWithOtherFaultsTest {
 
             paced.awaitPrimary(List.of(successor), 15_000);
             paced.await("a response", 15_000, reported::isDone);
-            assertThat(reported.join()).as("the reported success").isTrue();
+            assertThat(reported.join()).isEqualTo(Leadership.Transfer.DONE);
         });
     }
 

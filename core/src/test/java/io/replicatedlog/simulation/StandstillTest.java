@@ -301,10 +301,17 @@ class StandstillTest {
         PacedCluster.forEachSeed(SEEDS, 5, paced -> {
             Node primary = settled(paced);
             Node successor = paced.others(primary).get(0);
-            assertThat(primary.process().leadership().successor()).contains(successor.member);
             successor.process().leadership().stop();
 
             paced.stop(primary);
+            paced.await(
+                    "the choice of that successor",
+                    100,
+                    () -> primary.disk
+                            .readOnlyMode()
+                            .reason()
+                            .orElse("")
+                            .endsWith("transferred to " + successor.member));
 
             paced.awaitAppend(paced.awaitPrimary(paced.others(primary).subList(1, 4), 4_000), 1, 10);
         });

@@ -12,6 +12,7 @@ import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
@@ -118,7 +119,7 @@ class Promotion {
             Optional<Epoch> epoch = primaryLog.currentEpoch();
             return leadership
                     .transferLeadership(named)
-                    .thenCompose(isLed -> isLed
+                    .thenCompose(transfer -> transfer == Leadership.Transfer.DONE
                             ? answer(leads(named))
                             : confirmations
                                     .after(epoch, InDoubtException.ofTransfer(named))
@@ -129,11 +130,13 @@ class Promotion {
     }
 
     private CompletionStage<Response> startElection(Member self) {
-        try {
-            return leadership.becomePrimary().thenCompose(isLed -> answer(self, isLed));
-        } catch (ReplicationRefusedException e) {
-            return cannotLead(self, e.getMessage());
-        }
+        return leadership
+                .becomePrimary()
+                .thenCompose(transfer -> answer(self, transfer == Leadership.Transfer.DONE))
+                .exceptionallyCompose(
+                        failure -> Failure.unwrap(failure) instanceof ReplicationRefusedException rejection
+                                ? cannotLead(self, rejection.getMessage())
+                                : CompletableFuture.failedStage(failure));
     }
 
     private CompletionStage<Response> answer(Member named, boolean isLed) {

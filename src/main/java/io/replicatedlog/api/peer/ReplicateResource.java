@@ -41,7 +41,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -144,10 +143,11 @@ public class ReplicateResource {
     }
 
     private CompletionStage<Response> answerPing(Ping ping) {
-        String report = PingJson.write(leadership.receivePing(ping), ping).toString();
-        return CompletableFuture.completedStage(
-                Response.ok(new ShortBody(report.getBytes(UTF_8)), MediaType.APPLICATION_JSON_TYPE)
-                        .build());
+        return leadership.receivePing(ping).thenApply(report -> {
+            byte[] body = PingJson.write(report, ping).toString().getBytes(UTF_8);
+            return Response.ok(new ShortBody(body), MediaType.APPLICATION_JSON_TYPE)
+                    .build();
+        });
     }
 
     /** A transfer of leadership: the primary of the epoch in the body asks this node to start an election. */
@@ -156,10 +156,9 @@ public class ReplicateResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> startElection(InputStream body) throws IOException {
         return bodies.readCall(body, bytes -> understood(bytes, WireJson::handover))
-                .thenApply(handover -> {
-                    leadership.startElection(Optional.of(handover));
-                    return Response.ok("{}", MediaType.APPLICATION_JSON_TYPE).build();
-                })
+                .thenCompose(handover -> leadership.startElection(Optional.of(handover)))
+                .thenApply(
+                        _ -> Response.ok("{}", MediaType.APPLICATION_JSON_TYPE).build())
                 .exceptionally(ProblemMapper::answer);
     }
 

@@ -210,7 +210,7 @@ public final class SampleCluster implements Clock {
 
     private CompletionStage<?> receive(ReplicatedLogNode node, String method, Object argument) {
         return switch (method) {
-            case "ping" -> CompletableFuture.completedFuture(node.leadership().receivePing((Ping) argument));
+            case "ping" -> node.leadership().receivePing((Ping) argument);
             case "replicate" ->
                 losesEntries && !((Batch) argument).records().isEmpty()
                         ? CompletableFuture.failedFuture(new IOException("lost"))

@@ -92,7 +92,7 @@ public final class SampleServer {
                 signals -> Storage.inMemory(1 << 24, new UUID(2, number), signals),
                 cluster.connectionsOf(config.url()),
                 new ReplicatedLogNode.Runtime(
-                        new ReplicatedLogNode.Threads(threads, threads, threads, threads, threads),
+                        new ReplicatedLogNode.Threads(threads, threads, threads, threads, threads, Runnable::run),
                         threads,
                         cluster,
                         new Random(number),
