@@ -25,17 +25,19 @@ sealed interface Effect {
 
     record HandOver(LeadershipTransfer transfer, Member to, Handover handover) implements Call {}
 
-    /** A change of the log or the identity, which may wait for the disk. {@link EpochWrites} makes it. */
-    sealed interface Write extends Effect {}
+    /** Work on the log or the identity, which may wait for the disk. {@link DiskWork} does it. */
+    sealed interface OnDisk extends Effect {}
 
-    record StoreOwnVote(long epoch, CompletableFuture<Void> voted) implements Write {}
+    record ReadPosition() implements OnDisk {}
 
-    record TakeOverLog(long epoch, VoteTally.Win decision) implements Write {}
+    record StoreOwnVote(long epoch, CompletableFuture<Void> voted) implements OnDisk {}
 
-    record StartEpoch(long epoch, ElectionResult result) implements Write {}
+    record TakeOverLog(long epoch, VoteTally.Win decision) implements OnDisk {}
+
+    record StartEpoch(long epoch, ElectionResult result) implements OnDisk {}
 
     /** @param toWaiters the reason for clients whose appends wait */
-    record Resign(long epoch, String toWaiters, String why) implements Write {}
+    record Resign(long epoch, String toWaiters, String why) implements OnDisk {}
 
     // --- at once
 

@@ -46,9 +46,6 @@ final class Election {
 
     private VoteTally.Decision decision = new VoteTally.Wait("no member has answered");
 
-    /** Set if every member has voted, and the votes are still not enough. */
-    private boolean isFutile;
-
     /** @param own the position of this node's log after its vote for itself */
     Election(long epoch, Voters voters, LogPosition own, Step step, Peers peers) {
         this.epoch = epoch;
@@ -127,9 +124,6 @@ final class Election {
     VoteTally.Decision decide(UUID newLog) {
         dropExpiredVotes();
         decision = unlessTooEarly(tally.decide(newLog));
-        isFutile = won().isEmpty()
-                && tally.missing().isEmpty()
-                && voters.sufficient().isEmpty();
         won().flatMap(any -> tally.oldCopyEvidence())
                 .ifPresent(why -> step.log(
                         WARNING,
@@ -174,6 +168,9 @@ final class Election {
      * create. So it does if this node must copy the log of a node to which its large packets fail.
      */
     boolean canBeWon() {
+        boolean isFutile = won().isEmpty()
+                && tally.missing().isEmpty()
+                && voters.sufficient().isEmpty();
         return !isFutile
                 && won().flatMap(VoteTally.Win::source)
                         .filter(source -> peers.of(source).failures() > 0)

@@ -64,6 +64,8 @@ final class ElectionRules {
 
     private final long processStartMs;
 
+    private boolean isReadingPosition;
+
     /** The number of pre-votes that this node has started. */
     private long round;
 
@@ -84,7 +86,7 @@ final class ElectionRules {
 
     private long supportedMs = Clock.LONG_AGO;
 
-    /** When the write of this node's last vote for itself began; far ahead while that waits for its turn. */
+    /** When the write of this node's last vote for itself began. */
     private long voteBegunMs;
 
     /** Set once the process is stopping. A node that won an election then would cause a second failover. */
@@ -122,17 +124,16 @@ final class ElectionRules {
     }
 
     /** A node that may create the log asks at once, so that a new cluster does not wait. Any other gives a primary time to notice it. */
-    void started() {
+    void started(boolean lacksLog) {
         timer.restart(settings.createsLog() ? 0 : timeoutMs + usualWaitMs());
-        report.started();
+        report.started(lacksLog);
     }
 
     // --- 1. A secondary follows its primary while heartbeats arrive
 
     /** A batch is a heartbeat. One from a new primary ends this node's own attempt, because an epoch has one primary. */
     void heartbeat(Event.Heartbeat heartbeat) {
-        if (follows(heartbeat.epoch())) {
-            noticeHeartbeat(heartbeat);
+        if (follows(heartbeat.epoch())) { // it has waited behind the first one
             return;
         }
         learn(heartbeat.epoch().number());
@@ -199,9 +200,9 @@ final class ElectionRules {
         switch (state) {
             case Following _ -> askIfDue();
             case PreVoting asking -> continuePreVote(asking);
-            case StoringVote _ -> {} // however long the disk takes
+            case StoringVote _ -> {} // it has no deadline; see "Claims"
             case Candidate candidate -> continueElection(candidate.election());
-            case Leading _ -> steppedDown(0);
+            case Leading _ -> steppedDown(0); // its epoch has just ended
         }
         long leftMs = timer.leftMs();
         if (leftMs > 0 && leftMs < settings.tickMs()) {
@@ -232,19 +233,30 @@ final class ElectionRules {
 
     // --- 3. The node asks whether it could win: the pre-vote
     //
-    // Example: a node is cut off for an hour. Without pre-votes it would return with a high epoch, and depose a healthy
-    // primary. With them, it has stored nothing and used no epoch.
+    // Example: a node is cut off for an hour. Without pre-votes it would return with a high epoch, and depose a
+    // healthy primary. With them, it has stored no vote and used no epoch.
+
+    /** Without automatic failover, a node stands only if it may create the log, or an operator allows it fewer votes. */
+    private boolean isPreVoteDue() {
+        boolean isChosen = step.node().votes().sufficient().isPresent() && !settings.isFixed();
+        boolean mayStand = !isStopping && (settings.createsLog() || settings.isAutomatic() || isChosen);
+        return mayStand && state instanceof Following && timer.leftMs() <= 0 && voters().isPresent();
+    }
 
     private void askIfDue() {
-        // Without automatic failover, a node stands only if it may create the log, or an operator allows it fewer
-        // votes.
-        boolean isChosen = step.node().votes().sufficient().isPresent() && !settings.isFixed();
-        if (timer.leftMs() <= 0 && !isStopping && (settings.createsLog() || settings.isAutomatic() || isChosen)) {
-            voters().ifPresent(voters -> step.storage().position().ifPresent(own -> ask(voters, own)));
+        if (isPreVoteDue() && !isReadingPosition) {
+            isReadingPosition = true;
+            step.emit(new Effect.ReadPosition());
         }
     }
 
+    void positionRead(Optional<LogPosition> own) {
+        isReadingPosition = false;
+        own.filter(any -> isPreVoteDue()).ifPresent(position -> ask(voters().orElseThrow(), position));
+    }
+
     private void ask(Voters voters, LogPosition own) {
+        learn(own.lastEpoch());
         if (settings.isFixed()) { // no other node can be the primary
             stand(voters, false, new CompletableFuture<>());
             return;
@@ -299,7 +311,7 @@ final class ElectionRules {
      * The primary ({@link LeadershipTransfer}) or an operator asks for an election. It has no pre-vote, which the members would reject
      * while they receive heartbeats. A delayed request of an earlier primary must not depose the present one, so it names its epoch.
      */
-    void electionRequested(Optional<Epoch> over, CompletableFuture<Void> voted) {
+    void electionRequested(Optional<Epoch> over, long lastEpoch, CompletableFuture<Void> voted) {
         if (over.isPresent() && !step.node().identity().isOf(over.get())) {
             refuse(voted, Reason.FENCED, "This node does not follow " + over.get());
         } else if (isStopping || voters().isEmpty() || step.node().illness().isPresent() || settings.isFixed()) {
@@ -311,6 +323,7 @@ final class ElectionRules {
             // On slow disks, the request times out and comes again. A new election for each one might never end.
             step.reply(voted, null);
         } else {
+            learn(lastEpoch);
             stand(voters().orElseThrow(), true, voted);
         }
     }
@@ -322,20 +335,16 @@ final class ElectionRules {
     private void stand(Voters voters, boolean isRequested, CompletableFuture<Void> voted) {
         giveUp();
         learn(step.node().identity().epoch());
-        step.storage().position().ifPresent(own -> learn(own.lastEpoch()));
         long epoch = EpochNumbers.after(highestEpoch, step.node().wallClockMs(), random);
         state = new StoringVote(voters, epoch, isRequested);
-        voteBegunMs = -Clock.LONG_AGO;
         step.emit(new Effect.StoreOwnVote(epoch, voted));
     }
 
-    /** The first claim arrives before the next node's turn. */
+    /** The first claim arrives before the next node's turn. With quick disks, the vote is stored by then, and none is sent. */
     void ownVoteBegun(long epoch) {
         learn(epoch);
-        if (state instanceof StoringVote storing && storing.epoch() == epoch) {
-            voteBegunMs = step.nowMs();
-            step.tickAfter(settings.tickMs() / 4);
-        }
+        voteBegunMs = step.nowMs();
+        step.emit(new Effect.Schedule(settings.tickMs() / 4, new Event.ClaimDue(epoch, true)));
     }
 
     // --- 5. The candidate collects the votes of a majority
@@ -402,21 +411,19 @@ final class ElectionRules {
             hasLost = true;
             step.emit(new Effect.CountElection(Outcome.LOST));
             report.waiting("election in epoch " + epoch + " lost: " + why);
-        } else if (candidacy().equals(OptionalLong.of(epoch))) { // its own vote was not stored
+        } else if (standsIn(epoch)) { // its own vote was not stored
             giveUp();
         }
     }
 
     // --- 6. The winner takes over the most up-to-date log among its voters
     //
-    // In Raft, a node refuses its vote to a candidate with an older log. Here it votes, and reports the position of its
-    // log. VoteTally picks the log with the highest matched epoch, and then the longest; TakeOver copies it. So an
-    // operator
-    // can make any member the primary.
+    // In Raft, a node refuses its vote to a candidate with an older log. Here it votes, and reports the position of
+    // its log. VoteTally picks the log with the highest matched epoch, and then the longest; TakeOver copies it. A
+    // pre-vote usually leaves the turn to that log's node, but an operator can make any member the primary.
     //
-    // Example: an entry is committed on A and B, and A dies. C lacks the entry, but needs the vote of B, and so copies
-    // it
-    // from B. That would fail if B had lost its disk, so the vote of such an incomplete member does not count.
+    // Example: an entry is committed on A and B, and A dies. C lacks the entry, but needs the vote of B, and so
+    // copies it from B. That would fail if B had lost its disk, so the vote of such a member does not count.
 
     private void decide(Election election) {
         if (election.won().isEmpty()) {
@@ -433,8 +440,8 @@ final class ElectionRules {
 
     // --- 7. The winner starts its epoch
     //
-    // It sends its log to the secondaries, which drop the entries that differ. Once a majority has that log, PrimaryLog
-    // commits it, and the epoch is established: the primary accepts appends.
+    // It stores that it leads, and sends its log to the secondaries, which drop the entries that differ. Once a
+    // majority has that log, PrimaryLog commits it, and the epoch is established: the primary accepts appends.
 
     void logTakenOver(long epoch) {
         electionIn(epoch).ifPresent(election -> {
@@ -488,7 +495,10 @@ final class ElectionRules {
 
     // --- The voter's side
 
-    /** Grants a pre-vote by replying with the position of this node's log. Nothing is stored. */
+    /**
+     * Grants a pre-vote by replying with the position of this node's log. {@link Leadership#receivePreVote} also rejects a node of another
+     * log or list of members, as a vote would, and any node while this one's disk could not store a vote.
+     */
     void preVoteRequested(PreVoteRequest request, LogPosition own, CompletableFuture<LogPosition> reply) {
         // A winner has one timeout for its first calls, and then as long as a quorum is copying its log.
         boolean hasJustWon = step.node()
@@ -506,7 +516,7 @@ final class ElectionRules {
             // A new log needs every member, so one member with the setting guards against a first node that lacks it.
             refuse(reply, Reason.FOREIGN_LOG, EmptyLog.REFUSAL);
         } else if (settings.isAutomatic() && !timer.goesLast() && own.isComplete() && PreVote.outranks(own, request)) {
-            // This node would need no copy, and can be the candidate instead.
+            // This node needs no copy, and stands instead, unless it is full, is cut off, or has just failed to lead.
             refuse(reply, Reason.FURTHER, "This node's log is more up to date than the candidate's");
             takeTurn();
         } else {
@@ -597,9 +607,8 @@ final class ElectionRules {
     // --- Claims
     //
     // Raft assumes that an fsync and a call take much less than the election timeout. No rule here does: a node that
-    // waits
-    // for a disk or a link claims its epoch in Pings, and the timers of the others run only while nobody works on an
-    // epoch.
+    // waits for a disk or a link claims its epoch in Pings, and each claim restarts the receiver's timer. A node that
+    // stops claiming is still a candidate, but a rival may now overtake it.
 
     /**
      * A claim of the followed primary is a heartbeat. Any other is from a candidate, or from a primary whose first batch this node has not
@@ -625,10 +634,13 @@ final class ElectionRules {
         supportedMs = step.nowMs();
     }
 
-    /** The epoch that this node claims as a candidate now. An election on quick disks and links is over before its first claim. */
-    OptionalLong claim() {
-        long delayMs = state instanceof StoringVote ? settings.tickMs() / 4 : 2 * settings.tickMs();
-        return holdsOffRivals() && step.nowMs() - voteBegunMs >= delayMs ? candidacy() : OptionalLong.empty();
+    /** @return whether this node claims the epoch now */
+    boolean claimDue(long epoch, boolean isFirst) {
+        if (!standsIn(epoch)) {
+            return false;
+        }
+        step.emit(new Effect.Schedule(2 * settings.tickMs(), new Event.ClaimDue(epoch, false)));
+        return holdsOffRivals() && (!isFirst || state instanceof StoringVote);
     }
 
     void claimAccepted(Member by, long epoch) {
@@ -688,6 +700,10 @@ final class ElectionRules {
         };
     }
 
+    private boolean standsIn(long epoch) {
+        return candidacy().equals(OptionalLong.of(epoch));
+    }
+
     private Optional<Election> electionIn(long epoch) {
         return state instanceof Candidate candidate && candidate.election().epoch() == epoch
                 ? Optional.of(candidate.election())
@@ -722,7 +738,7 @@ final class ElectionRules {
     }
 
     private void refuse(CompletableFuture<?> request, Reason reason, String why) {
-        long end = step.storage().position().map(LogPosition::end).orElse(0L);
+        long end = step.storage().end();
         step.emit(new Effect.Refuse(
                 request, ReplicationRefusedException.of(reason, why, step.node().identity(), end)));
     }

@@ -21,33 +21,42 @@ sealed interface Event {
 
     // --- timers and the process
 
-    record Started() implements Event {}
+    /** @param lacksLog whether this node has no log, and must not create one */
+    record Started(boolean lacksLog) implements Event {}
 
     /** @param lateMs by which a periodic tick has missed its time */
     record Tick(boolean isPeriodic, long lateMs) implements Event {
         static final Tick EXTRA = new Tick(false, 0);
     }
 
-    record TransferDue(LeadershipTransfer transfer) implements Event {}
+    record ClaimDue(long epoch, boolean isFirst) implements Event {}
 
-    record StorageChanged(boolean hasFailed) implements Event {}
+    record TransferDue(LeadershipTransfer transfer) implements Event {}
 
     record Stopping() implements Event {}
 
     // --- what has happened to the log
 
-    /** The replica has accepted a batch. */
-    record Heartbeat(Epoch epoch, URI primary, long atMs) implements Event {}
+    /** An event that ends this node's candidacy. While one waits in the queue, the node writes nothing as a candidate. */
+    sealed interface Interruption extends Event {}
 
-    record VotedForAnother(long epoch, Optional<UUID> candidate) implements Event {}
+    record StorageChanged(boolean hasFailed) implements Interruption {}
+
+    /** The replica has accepted a batch of a primary that the rules do not follow yet. */
+    record Heartbeat(Epoch epoch, URI primary, long atMs) implements Interruption {}
+
+    record VotedForAnother(long epoch, Optional<UUID> candidate) implements Interruption {}
 
     /** The log was replaced by an empty one. */
-    record Emptied() implements Event {}
+    record Emptied() implements Interruption {}
 
     /** @param higherEpoch for which a secondary has rejected this primary; 0 if its epoch has ended for another reason */
     record SteppedDown(long higherEpoch) implements Event {}
 
     // --- the course of this node's own election
+
+    /** @param own empty if the log cannot be read */
+    record PositionRead(Optional<LogPosition> own) implements Event {}
 
     record PreVoteGranted(long round, Member by, LogPosition position) implements Event {}
 
@@ -98,8 +107,11 @@ sealed interface Event {
     record PreVoteRequested(PreVoteRequest request, LogPosition own, CompletableFuture<LogPosition> reply)
             implements Event {}
 
-    record ElectionRequested(Optional<Handover> handover, CompletableFuture<Void> voted) implements Event {}
+    /** @param lastEpoch of the last entry in this node's log */
+    record ElectionRequested(Optional<Handover> handover, long lastEpoch, CompletableFuture<Void> voted)
+            implements Event {}
 
-    /** @param to empty for the best successor, because this process stops */
-    record TransferRequested(Optional<Member> to, CompletableFuture<Leadership.Transfer> reply) implements Event {}
+    record SuccessorRequested(CompletableFuture<Optional<Member>> reply) implements Event {}
+
+    record TransferRequested(LeadershipTransfer.Plan plan) implements Event {}
 }

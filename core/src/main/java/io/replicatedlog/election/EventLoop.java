@@ -4,6 +4,7 @@ import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.time.WakeableTask;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +29,7 @@ final class EventLoop {
     private final Supplier<Snapshot> snapshots;
     private final LeadershipRules rules;
     private final PeerCalls calls;
-    private final EpochWrites writes;
+    private final DiskWork disk;
 
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isRunning = new AtomicBoolean();
@@ -49,7 +50,7 @@ final class EventLoop {
         rules = new LeadershipRules(settings, snapshots.get(), environment.random(), environment.ids());
         view = rules.view();
         calls = new PeerCalls(parts, environment, membership, this);
-        writes = new EpochWrites(settings, parts, environment, this);
+        disk = new DiskWork(settings, parts, environment, this);
         logging = new WakeableTask(environment.executor(), this::writeLines);
     }
 
@@ -78,18 +79,21 @@ final class EventLoop {
         return view;
     }
 
-    EpochWrites writes() {
-        return writes;
+    DiskWork disk() {
+        return disk;
+    }
+
+    /** Returns whether this node is a candidate in an epoch, and will still be after the events that wait. */
+    boolean standsIn(long epoch) {
+        return events.stream().noneMatch(Event.Interruption.class::isInstance)
+                && view.elections().candidacy().equals(OptionalLong.of(epoch));
     }
 
     private void run() {
         while (!events.isEmpty() && isRunning.compareAndSet(false, true)) {
             try {
                 if (!events.isEmpty()) {
-                    Snapshot node = snapshots.get(); // first, so that a failure loses no event
-                    List<Effect> effects = rules.step(events.remove(), node);
-                    view = rules.view();
-                    effects.forEach(this::carryOut);
+                    step(snapshots.get()).forEach(this::carryOut);
                 }
             } finally {
                 isRunning.set(false);
@@ -97,11 +101,22 @@ final class EventLoop {
         }
     }
 
+    /** The event stays in the queue until the view shows its result, so {@link #standsIn} never misses it. */
+    private List<Effect> step(Snapshot node) {
+        try {
+            List<Effect> effects = rules.step(events.element(), node);
+            view = rules.view();
+            return effects;
+        } finally {
+            events.remove();
+        }
+    }
+
     private void carryOut(Effect effect) {
         try {
             switch (effect) {
                 case Effect.Call call -> calls.start(call);
-                case Effect.Write write -> writes.start(write);
+                case Effect.OnDisk work -> disk.start(work);
                 case Effect.SendHeartbeats(boolean toAll)
                 when toAll -> parts.replication().callAgain();
                 case Effect.SendHeartbeats _ -> parts.replication().wake();
@@ -115,7 +130,7 @@ final class EventLoop {
                 case Effect.Reply<?> reply -> complete(reply);
                 case Effect.Refuse(var request, RuntimeException why) -> request.completeExceptionally(why);
                 case Effect.LogLine line -> log(line);
-                case Effect.AnnouncePrimary _ -> parts.listener().primaryChanged();
+                case Effect.AnnouncePrimary _ -> environment.executor().execute(parts.listener()::primaryChanged);
                 case Effect.CountElection(var outcome) -> parts.listener().electionEnded(outcome);
             }
         } catch (RuntimeException e) { // as in a stopping server without beans; the other effects still count

@@ -142,9 +142,10 @@ public final class Leadership implements Replica.Listener {
     public void start() {
         membership.followOwnAddress();
         membership.logExclusion();
-        loop.post(new Event.Started());
+        loop.post(new Event.Started(
+                settings.forbidsEmptyLog() && EmptyLog.isAt(parts.replica().position())));
         tick(nowMs());
-        loop.writes().runAll(); // a single node becomes the primary before its first request
+        loop.disk().runAll(); // a single node becomes the primary before its first request
     }
 
     private void tick(long dueMs) {
@@ -171,12 +172,12 @@ public final class Leadership implements Replica.Listener {
         snapshots.heard(heartbeat);
         LeadershipView.Elections known = elections();
         if (!known.followed().equals(Optional.of(heartbeat.epoch()))) {
-            loop.writes().yieldTo(heartbeat.epoch().number(), "Another primary has started " + heartbeat.epoch());
+            loop.disk().stepDownBelow(heartbeat.epoch().number(), "Another primary has started " + heartbeat.epoch());
             parts.permission().use();
             membership.compareWithConfiguration();
             loop.post(heartbeat);
         } else if (known.heardUntilMs() - heartbeat.atMs() < settings.timeoutMs() / 2) {
-            loop.post(heartbeat); // the next tick might come too late to renew the view
+            loop.post(Event.Tick.EXTRA); // the next tick might come too late to renew the view
         }
     }
 
@@ -184,13 +185,13 @@ public final class Leadership implements Replica.Listener {
     public void voted(long epoch) {
         loop.post(
                 new Event.VotedForAnother(epoch, parts.identity().load().vote().map(Vote::candidate)));
-        loop.writes().yieldTo(epoch, "This node voted for another one in epoch " + epoch);
+        loop.disk().stepDownBelow(epoch, "This node voted for another one in epoch " + epoch);
     }
 
     @Override
     public void emptied() {
         loop.post(new Event.Emptied());
-        loop.writes().yieldTo(Long.MAX_VALUE, "The log of this node was replaced");
+        loop.disk().stepDownBelow(Long.MAX_VALUE, "The log of this node was replaced");
     }
 
     /** Enough secondaries follow this node's epoch. {@link Replication#acknowledged} finds that out after an answer. */
@@ -202,13 +203,15 @@ public final class Leadership implements Replica.Listener {
     public void onFenced(Epoch over, ReplicationRefusedException by) {
         LOG.warning("No longer primary: " + over + " has ended (" + by.getMessage()
                 + "). Waiting appends were answered with outcome-unknown");
-        loop.writes().steppedDown("another node is in epoch " + by.epoch(), by.epoch());
+        loop.disk().steppedDown("another node is in epoch " + by.epoch(), by.epoch());
     }
 
+    /** A node without its storage can be neither a candidate nor the primary. */
     public void onStorageChange(StorageChange change) {
         loop.post(new Event.StorageChanged(change.failed()));
         if (change.failed()) {
-            loop.writes().storageFailed();
+            String toWaiters = "The storage of the primary failed while this append waited";
+            loop.disk().resign(Long.MAX_VALUE, toWaiters, "its storage has failed");
         }
     }
 
@@ -247,7 +250,7 @@ public final class Leadership implements Replica.Listener {
                     return new Event.PrimarySuspected(true, checked);
                 })
                 .thenCompose(_ -> {
-                    request.known().ifPresent(parts.replica()::learn);
+                    request.known().ifPresent(parts.replica()::learn); // stores only that this disk has lost entries
                     LogPosition own = requireMember(request.url(), request.logId(), request.members());
                     return loop.<LogPosition>ask(reply -> new Event.PreVoteRequested(request, own, reply));
                 })
@@ -279,12 +282,13 @@ public final class Leadership implements Replica.Listener {
      *     epoch, is unhealthy, or is not a member
      */
     public CompletionStage<Void> startElection(Optional<Handover> handover) {
-        return loop.ask(voted -> new Event.ElectionRequested(handover, voted));
+        long lastEpoch = parts.log().epochBefore(parts.log().end());
+        return loop.ask(voted -> new Event.ElectionRequested(handover, lastEpoch, voted));
     }
 
     /** As {@link #startElection}, for an operator who waits until this node is the primary. */
     public CompletionStage<Transfer> becomePrimary() {
-        return startElection(Optional.empty()).thenCompose(_ -> transfer(Optional.of(settings.self())));
+        return startElection(Optional.empty()).thenCompose(_ -> transfer(settings.self(), false));
     }
 
     /**
@@ -298,16 +302,24 @@ public final class Leadership implements Replica.Listener {
             throw new IllegalStateException(
                     "Leadership transfer refused: " + to + " is not a healthy follower of this node");
         }
-        return transfer(Optional.of(to));
+        return transfer(to, false);
     }
 
     /** Transfers leadership to the best successor because this process stops, and waits until that has started its election. */
     public CompletionStage<Transfer> transferLeadershipOnStop() {
-        return transfer(Optional.empty());
+        return successor()
+                .thenCompose(next -> next.map(to -> transfer(to, true))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Transfer.NO_SUCCESSOR)));
     }
 
-    private CompletionStage<Transfer> transfer(Optional<Member> to) {
-        return loop.ask(reply -> new Event.TransferRequested(to, reply));
+    /** The best follower to take over from this node; empty unless it is an established primary. */
+    public CompletionStage<Optional<Member>> successor() {
+        return loop.ask(Event.SuccessorRequested::new);
+    }
+
+    private CompletionStage<Transfer> transfer(Member to, boolean isForStop) {
+        return loop.ask(
+                reply -> new Event.TransferRequested(new LeadershipTransfer.Plan(to, 0, false, isForStop, reply)));
     }
 
     // --- the role and the primary, as this node knows them

@@ -2,8 +2,6 @@ package io.replicatedlog.election;
 
 import static java.util.logging.Level.INFO;
 
-import io.replicatedlog.election.Leadership.Transfer;
-import io.replicatedlog.election.LeadershipTransfer.Plan;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Member;
@@ -53,8 +51,9 @@ final class LeadershipRules {
         step.begin(node);
         node.batches().last().ifPresent(elections::noticeHeartbeat);
         switch (event) {
-            case Event.Started _ -> elections.started();
+            case Event.Started(boolean lacksLog) -> elections.started(lacksLog);
             case Event.Tick tick -> tick(tick);
+            case Event.ClaimDue due -> pings.claimAsCandidate(due);
             case Event.TransferDue(LeadershipTransfer transfer) -> transfer.advance();
             case Event.StorageChanged(boolean hasFailed) -> elections.storageChanged(hasFailed);
             case Event.Stopping _ -> elections.stop();
@@ -64,6 +63,7 @@ final class LeadershipRules {
             case Event.Emptied _ -> elections.emptied();
             case Event.SteppedDown(long higherEpoch) -> elections.steppedDown(higherEpoch);
 
+            case Event.PositionRead(var own) -> elections.positionRead(own);
             case Event.PreVoteGranted response -> elections.preVoteGranted(response);
             case Event.PreVoteFailed response -> elections.preVoteFailed(response);
             case Event.OwnVoteBegun(long epoch) -> elections.ownVoteBegun(epoch);
@@ -85,11 +85,13 @@ final class LeadershipRules {
                 step.reply(reply, pings.to(to, Ping.NO_EPOCH, false));
             case Event.PrimarySuspected suspicion -> pings.suspectPrimary(suspicion);
             case Event.PreVoteRequested ask -> elections.preVoteRequested(ask.request(), ask.own(), ask.reply());
-            case Event.ElectionRequested(var handover, var voted) -> {
+            case Event.ElectionRequested(var handover, long lastEpoch, var voted) -> {
                 handover.filter(Handover::isForSlowness).ifPresent(any -> slowPrimary.requested());
-                elections.electionRequested(handover.map(Handover::over), voted);
+                elections.electionRequested(handover.map(Handover::over), lastEpoch, voted);
             }
-            case Event.TransferRequested request -> transfer(request);
+            case Event.SuccessorRequested(var reply) ->
+                step.reply(reply, step.node().isEstablished() ? tenure().successor(any -> true) : Optional.empty());
+            case Event.TransferRequested(var plan) -> new LeadershipTransfer(plan, step, peers, elections).start();
         }
         recordPrimary();
         return step.end();
@@ -112,15 +114,6 @@ final class LeadershipRules {
             tenure = new Tenure(step, peers, elections, pings, ownReport, slowPrimary);
         }
         return tenure;
-    }
-
-    private void transfer(Event.TransferRequested request) {
-        boolean isForStop = request.to().isEmpty();
-        request.to()
-                .or(() -> step.node().isEstablished() ? tenure().successor(any -> true) : Optional.empty())
-                .map(to -> new LeadershipTransfer(
-                        new Plan(to, 0, false, isForStop, request.reply()), step, peers, elections))
-                .ifPresentOrElse(LeadershipTransfer::start, () -> step.reply(request.reply(), Transfer.NO_SUCCESSOR));
     }
 
     private void rejected(Event.Rejected rejection) {

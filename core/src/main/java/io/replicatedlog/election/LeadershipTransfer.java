@@ -52,7 +52,7 @@ final class LeadershipTransfer {
             step.log(INFO, "Transferring leadership to " + plan.to());
             step.emit(new Effect.RejectAppends(Cause.TRANSFER, "leadership is being transferred to " + plan.to()));
         }
-        advance();
+        step.emit(new Effect.Schedule(0, new Event.TransferDue(this))); // its snapshot has the last append
     }
 
     void advance() {

@@ -66,9 +66,6 @@ final class Pings {
 
     /** A secondary checks its primary in each period. It checks the others as often only while it may soon need them. */
     void asSecondary() {
-        elections
-                .claim()
-                .ifPresent(epoch -> peers.others().forEach(voter -> claim(voter, epoch, 2 * settings.tickMs())));
         checkPrimary(elections.missesHeartbeat() ? 0 : settings.pingMs(), false);
         Optional<Member> primary = elections.sender();
         boolean isAtEase = primary.map(peers::of)
@@ -111,6 +108,12 @@ final class Pings {
             last.wasPrimary = isPrimary;
             last.checkMs = step.nowMs();
             step.emit(new Effect.SendPing(member, to(member, Ping.NO_EPOCH, true), step.nowMs(), isAsked));
+        }
+    }
+
+    void claimAsCandidate(Event.ClaimDue due) {
+        if (elections.claimDue(due.epoch(), due.isFirst())) {
+            peers.others().forEach(voter -> claim(voter, due.epoch(), 0));
         }
     }
 

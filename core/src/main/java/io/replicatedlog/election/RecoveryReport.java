@@ -52,9 +52,8 @@ final class RecoveryReport {
         this.step = step;
     }
 
-    void started() {
-        if (step.settings().forbidsEmptyLog()
-                && step.storage().position().filter(EmptyLog::isAt).isPresent()) {
+    void started(boolean lacksLog) {
+        if (lacksLog) {
             String why = EmptyLog.FORBIDDEN + ". " + EmptyLog.REMEDY;
             step.log(WARNING, "Waiting for a primary: " + why);
             secondary(why);

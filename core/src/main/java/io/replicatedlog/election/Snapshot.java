@@ -2,7 +2,6 @@ package io.replicatedlog.election;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
-import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import java.util.Map;
@@ -31,18 +30,9 @@ record Snapshot(
         Votes votes,
         Optional<OwnEpoch> epoch) {
 
-    /**
-     * @param position empty while the log cannot be read
-     * @param fsyncMs of the last fsync. A primary fsyncs a large request at once, so only the time for one batch can be compared
-     */
+    /** @param fsyncMs of the last fsync. A primary fsyncs a large request at once, so only the time for one batch can be compared */
     record Storage(
-            Optional<LogPosition> position,
-            long end,
-            long fsyncMs,
-            long fsyncEndedMs,
-            boolean hasRoom,
-            boolean isDiverged,
-            boolean hasFailingIndex) {}
+            long end, long fsyncMs, long fsyncEndedMs, boolean hasRoom, boolean isDiverged, boolean hasFailingIndex) {}
 
     /**
      * What this node receives as a secondary.

@@ -1,9 +1,7 @@
 package io.replicatedlog.election;
 
 import io.replicatedlog.identity.Epoch;
-import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
-import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.secondary.FsyncTime.Fsync;
 import io.replicatedlog.secondary.Replica;
@@ -12,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Takes the {@link Snapshot}s of a node. Thread-safe, and takes no lock that is held during a write. */
+/** Takes the {@link Snapshot}s of a node. Thread-safe, and takes no lock that anyone holds during a read or a write. */
 final class Snapshots {
 
     private final ElectionSettings settings;
@@ -45,7 +43,6 @@ final class Snapshots {
                 parts.livenessFailure().get(),
                 parts.readOnlyMode().reason(),
                 new Snapshot.Storage(
-                        position(),
                         parts.log().end(),
                         fsync.ms() * settings.maxBatchBytes() / Math.max(settings.maxBatchBytes(), fsync.bytes()),
                         fsync.endedMs(),
@@ -63,14 +60,6 @@ final class Snapshots {
                         replica.voteLifetime().ms(),
                         replica.voteLifetime().mayEarlierVoteCount()),
                 parts.primaryLog().currentEpoch().map(this::ownEpoch));
-    }
-
-    private Optional<LogPosition> position() {
-        try {
-            return Optional.of(parts.replica().position());
-        } catch (StorageException _) {
-            return Optional.empty();
-        }
     }
 
     private Snapshot.OwnEpoch ownEpoch(Epoch id) {

@@ -69,8 +69,6 @@ final class Tenure {
     /** Set from the decision to step down. The end of the epoch may have to wait for a write to the log. */
     private boolean hasResigned;
 
-    private record Transfer(Member to, String why, boolean isForSlowness) {}
-
     Tenure(Step step, Peers peers, ElectionRules elections, Pings pings, OwnReport own, SlowPrimary slowPrimary) {
         this.epoch = step.epoch().id();
         this.settings = step.settings();
@@ -138,51 +136,52 @@ final class Tenure {
                     .or(this::ifFull)
                     .or(this::ifImpaired)
                     .or(this::ifSlow)
-                    .ifPresent(this::handOver);
+                    .ifPresent(LeadershipTransfer::start);
         }
     }
 
-    private void handOver(Transfer next) {
-        step.log(WARNING, "This primary hands over to " + next.to() + ", because " + next.why());
+    private LeadershipTransfer transfer(Member to, String why, boolean isForSlowness) {
+        step.log(WARNING, "This primary hands over to " + to + ", because " + why);
         long catchUpMs = TIMEOUTS_TO_CATCH_UP * settings.timeoutMs();
-        Plan plan = new Plan(next.to(), catchUpMs, next.isForSlowness(), false, new CompletableFuture<>());
-        new LeadershipTransfer(plan, step, peers, elections).start();
+        Plan plan = new Plan(to, catchUpMs, isForSlowness, false, new CompletableFuture<>());
+        return new LeadershipTransfer(plan, step, peers, elections);
     }
 
-    private Optional<Transfer> ifUnreachable() {
+    private Optional<LeadershipTransfer> ifUnreachable() {
         return successor(member -> peers.reports(member, report -> report.canLead() && report.has(Flag.OFFERS_TO_LEAD)))
-                .map(to -> new Transfer(
+                .map(to -> transfer(
                         to,
                         "a majority of the members cannot call this node. Check its port, its certificate and the network, also its MTU",
                         false));
     }
 
     /** The primary learns of other full disks sooner than the secondaries do. About a node that it does not reach, they know more. */
-    private Optional<Transfer> ifFull() {
+    private Optional<LeadershipTransfer> ifFull() {
         long withRoom =
                 peers.others().stream().filter(other -> !peers.isFull(other)).count();
         return successor(member -> !step.storage().hasRoom() && withRoom >= peers.majority() && canLead(member))
-                .map(to -> new Transfer(to, "its disk is full", false));
+                .map(to -> transfer(to, "its disk is full", false));
     }
 
-    private Optional<Transfer> ifImpaired() {
+    private Optional<LeadershipTransfer> ifImpaired() {
         return successor(member -> failingLooks > QUIET_PERIODS && canLead(member) && !isImpaired(member))
-                .map(to -> new Transfer(to, "its index of streams or idempotency keys fails", false));
+                .map(to -> transfer(to, "its index of streams or idempotency keys fails", false));
     }
 
     /** Behind a link that cannot carry the load, no secondary catches up until the transfer stops the appends. */
-    private Optional<Transfer> ifSlow() {
+    private Optional<LeadershipTransfer> ifSlow() {
         Optional<SlowNode> slow = slowNodes.stream()
                 .filter(node -> node.member().equals(settings.self()))
                 .findFirst();
         boolean isFarBehind = load.isFarBehind();
         boolean mayGo = slowPrimary.mayGo(epoch, startMs, slow, isFarBehind);
-        Optional<Transfer> transfer = slow.filter(any -> mayGo && !step.epoch().isHeld())
+        Optional<LeadershipTransfer> transfer = slow.filter(
+                        any -> mayGo && !step.epoch().isHeld())
                 .flatMap(self -> successor(member -> canLead(member)
                                 && !isImpaired(member)
                                 && speeds().isQuickerThan(self, member)
                                 && (hasCaughtUp(member) || isFarBehind || self.cause() == SlowNode.Cause.NETWORK))
-                        .map(to -> new Transfer(to, self.describe(), true)));
+                        .map(to -> transfer(to, self.describe(), true)));
         transfer.ifPresent(any -> slowPrimary.attempted());
         return transfer;
     }

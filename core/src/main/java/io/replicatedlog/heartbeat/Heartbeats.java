@@ -7,12 +7,12 @@ import static java.util.logging.Level.SEVERE;
 
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.time.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -103,7 +103,7 @@ public final class Heartbeats {
 
     private void beat(Member member, Poll poll) {
         if (isWatched(member, poll)) {
-            ask(poll).whenComplete(checked((miss, failure) -> {
+            Failure.staged(poll.probe()::ask).whenComplete(checked((miss, failure) -> {
                 handle(member, poll, failure == null ? miss : Optional.of(Miss.of(failure)));
                 // A member that is down is counted out within four thirds of a period.
                 long delayMs = poll.health().awaitsConfirmation() ? periodMs / 3 : periodMs;
@@ -114,15 +114,6 @@ public final class Heartbeats {
 
     private boolean isWatched(Member member, Poll poll) {
         return polls.get(member) == poll;
-    }
-
-    private static CompletionStage<Optional<Miss>> ask(Poll poll) {
-        try {
-            return poll.probe().ask();
-        } catch (RuntimeException | Error e) {
-            BrokenClasses.check(e);
-            return CompletableFuture.failedFuture(e);
-        }
     }
 
     /** Never throws, because the next heartbeat must be scheduled. */

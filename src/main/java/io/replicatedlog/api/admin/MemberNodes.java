@@ -122,15 +122,17 @@ public class MemberNodes {
         if (!isPrimary || members.list().size() == 1) {
             return answer(leadership.membership().remove(node));
         }
-        Member next = leadership
-                .successor()
-                .orElseThrow(
-                        () -> RequestRefusedException.membersUnchanged(
-                                "The primary must transfer its leadership before it is removed, but no other member follows it"));
+        return leadership.successor().thenCompose(next -> removeAt(next, request, path));
+    }
+
+    /** The primary cannot remove itself, so its successor does. */
+    private CompletionStage<Response> removeAt(Optional<Member> successor, PrimaryClient.Request request, String path) {
+        Member next = successor.orElseThrow(() -> RequestRefusedException.membersUnchanged(
+                "The primary must transfer its leadership before it is removed, but no other member follows it"));
         Optional<Epoch> epoch = primaryLog.currentEpoch();
         return leadership
                 .transferLeadership(next)
-                .thenCompose(isLed -> isLed
+                .thenCompose(transfer -> transfer == Leadership.Transfer.DONE
                         ? toPrimary.sendTo(next, request, "DELETE", path, new byte[0])
                         : confirmations
                                 .after(epoch, InDoubtException.ofTransfer(next))

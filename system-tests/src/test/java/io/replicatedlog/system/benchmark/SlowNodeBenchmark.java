@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Measures how long a slow primary slows the appends, beside etcd, and whether the primary stays when a change would not help. Not a
+ * Measures how long a slow primary slows the appends, beside the last release and etcd, and whether the primary stays when a change would not help. Not a
  * test: only {@code ./lab slow} runs it. {@code -Dbench.only=REGEX} selects the cases whose printed names contain a match, and
  * {@code -Dbench.busySeconds} is the length of the busy primary's case.
  */
@@ -78,16 +78,23 @@ class SlowNodeBenchmark {
             observeDisturbances(log);
             say("%s: %d changes of the primary in all", log, log.primariesSeenBy(primary) - primariesAtStart);
         }
+        try (SlowedLog last = new SlowedLog("bench-slow-last", ShippedBenchmark.lastJar(), "")) {
+            measureFaultsIfSelected(last);
+        }
         try (SlowedEtcd etcd = new SlowedEtcd()) {
-            if (FAULTS.stream().anyMatch(fault -> isSelected(etcd, fault.name()))) {
-                start(etcd);
-                measureFaults(etcd);
-            }
+            measureFaultsIfSelected(etcd);
         }
         assertThat(outcomes).as("the cases that bench.only selects").isNotEmpty();
         assertThat(outcomes)
                 .as("no acknowledged append is lost or doubled")
                 .allMatch(outcome -> outcome.missing() == 0 && outcome.doubled() == 0);
+    }
+
+    private void measureFaultsIfSelected(SlowedCluster cluster) {
+        if (FAULTS.stream().anyMatch(fault -> isSelected(cluster, fault.name()))) {
+            start(cluster);
+            measureFaults(cluster);
+        }
     }
 
     private void measureFaults(SlowedCluster cluster) {

@@ -35,6 +35,7 @@ final class SlowedLog implements SlowedCluster {
 
     private final ThrottledCluster cluster;
     private final List<Host> hosts;
+    private final boolean isLastRelease;
 
     /** By node, which itself remembers only its last changes. */
     private final Map<Integer, Set<Long>> epochs = new HashMap<>();
@@ -48,6 +49,7 @@ final class SlowedLog implements SlowedCluster {
     SlowedLog(String name, Path jar, String jvmOptions) throws IOException, GeneralSecurityException {
         cluster = ThrottledCluster.prepareWithDelays(name, Map.of("JVM_ARGS", jvmOptions));
         hosts = cluster.hosts();
+        isLastRelease = !jar.equals(ShippedBenchmark.JAR);
         hosts.forEach(host -> host.node().useJar(jar));
     }
 
@@ -187,6 +189,6 @@ final class SlowedLog implements SlowedCluster {
 
     @Override
     public String toString() {
-        return "this log";
+        return isLastRelease ? "the last release" : "this log";
     }
 }

@@ -8,6 +8,7 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.ElectionResult;
 import io.replicatedlog.protocol.CallSize;
 import io.replicatedlog.protocol.Failure;
@@ -15,7 +16,6 @@ import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.time.Progress;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +29,7 @@ import java.util.logging.Logger;
  * <p>Thread-safe: the locks of the {@code Replica} and the {@code PrimaryLog} decide between these writes and those of other nodes, and
  * reject a write that a higher epoch has overtaken.
  */
-final class EpochWrites {
+final class DiskWork {
 
     private static final Logger LOG = Logger.getLogger(Leadership.class.getName());
 
@@ -37,42 +37,44 @@ final class EpochWrites {
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
     private final EventLoop loop;
-    private final Queue<Effect.Write> due = new ConcurrentLinkedQueue<>();
+    private final Queue<Effect.OnDisk> due = new ConcurrentLinkedQueue<>();
 
     /** The size of a fetch, by source. Kept across elections, because a slow link needs small fetches each time. */
     private final Map<Member, CallSize> fetchSizes = new ConcurrentHashMap<>();
 
-    /** The epoch for which the rules last decided to stand; 0 from the moment at which a rival or a failure of the storage came between. */
-    private volatile long wantedEpoch;
-
-    EpochWrites(ElectionSettings settings, Leadership.Parts parts, Leadership.Environment environment, EventLoop loop) {
+    DiskWork(ElectionSettings settings, Leadership.Parts parts, Leadership.Environment environment, EventLoop loop) {
         this.settings = settings;
         this.parts = parts;
         this.environment = environment;
         this.loop = loop;
     }
 
-    void start(Effect.Write write) {
-        if (write instanceof Effect.StoreOwnVote vote) {
-            wantedEpoch = vote.epoch();
-        }
-        due.add(write);
+    void start(Effect.OnDisk work) {
+        due.add(work);
         environment.executor().execute(this::runAll);
     }
 
-    /** Makes the writes that no other thread has begun, and those that follow from them. */
+    /** Does the work that no other thread has begun, and what follows from it. */
     void runAll() {
-        for (Effect.Write write = due.poll(); write != null; write = due.poll()) {
-            switch (write) {
+        for (Effect.OnDisk work = due.poll(); work != null; work = due.poll()) {
+            switch (work) {
+                case Effect.ReadPosition _ -> loop.submit(new Event.PositionRead(position()));
                 case Effect.StoreOwnVote(long epoch, var voted) ->
                     attempt(epoch, () -> voteForItself(epoch))
-                            .thenRun(() -> voted.complete(null))
-                            .whenComplete((_, failure) ->
-                                    Optional.ofNullable(failure).ifPresent(voted::completeExceptionally));
+                            .handle((_, failure) ->
+                                    failure == null ? voted.complete(null) : voted.completeExceptionally(failure));
                 case Effect.TakeOverLog(long epoch, var win) -> attempt(epoch, () -> takeOver(epoch, win));
                 case Effect.StartEpoch(long epoch, var result) -> attempt(epoch, () -> startEpoch(epoch, result));
                 case Effect.Resign(long epoch, String toWaiters, String why) -> resign(epoch + 1, toWaiters, why);
             }
+        }
+    }
+
+    private Optional<LogPosition> position() {
+        try {
+            return Optional.of(parts.replica().position());
+        } catch (StorageException _) {
+            return Optional.empty();
         }
     }
 
@@ -90,7 +92,7 @@ final class EpochWrites {
     /** The node may have waited for the replica while that stored a vote for a rival, which it must not outbid. */
     private CompletionStage<Event> voteForItself(long epoch) {
         boolean hasVoted = parts.replica().voteForItself(epoch, () -> {
-            boolean isWanted = standsIn(epoch);
+            boolean isWanted = loop.standsIn(epoch);
             if (isWanted) {
                 stepDownBelow(epoch, "This node starts an election in epoch " + epoch);
                 loop.post(new Event.OwnVoteBegun(epoch));
@@ -103,12 +105,8 @@ final class EpochWrites {
                         : new Event.ElectionFailed(epoch, "a rival was quicker"));
     }
 
-    private boolean standsIn(long epoch) {
-        return wantedEpoch == epoch && loop.view().elections().candidacy().equals(OptionalLong.of(epoch));
-    }
-
     private void requireStandsIn(long epoch) {
-        if (!standsIn(epoch)) {
+        if (!loop.standsIn(epoch)) {
             throw new IllegalStateException("The election in epoch " + epoch + " was given up");
         }
     }
@@ -140,7 +138,7 @@ final class EpochWrites {
                         position,
                         fetchSizes.computeIfAbsent(source, any -> new CallSize(settings.maxBatchBytes())),
                         environment.executor(),
-                        () -> standsIn(epoch),
+                        () -> loop.standsIn(epoch),
                         missing -> {
                             if (progress.update(environment.clock().nowMs(), missing)) {
                                 loop.post(new Event.TakeOverContinues(
@@ -172,7 +170,7 @@ final class EpochWrites {
         requireStandsIn(epoch);
         parts.permission().use();
         parts.replica().exclusively(() -> parts.replication().start(result));
-        if (!standsIn(epoch)) {
+        if (!loop.standsIn(epoch)) {
             resign(epoch + 1, "The epoch ended before it was established", "its epoch ended before it was established");
         }
         return completedFuture(new Event.EpochStarted(epoch));
@@ -180,25 +178,14 @@ final class EpochWrites {
 
     // --- Fencing. It cannot wait for a step: the epoch ends on the calling thread, and the rules learn of it later.
 
-    /** Another node is in this epoch, which ends this node's candidacy, and its epoch as the primary if that is lower. */
-    void yieldTo(long epoch, String why) {
-        wantedEpoch = 0;
-        stepDownBelow(epoch, why);
-    }
-
-    private void stepDownBelow(long epoch, String why) {
+    /** Ends this node's epoch as the primary, if it is lower than this one. */
+    void stepDownBelow(long epoch, String why) {
         if (resign(epoch, why, why)) {
             LOG.warning("No longer primary: " + why + ". Waiting appends are answered with outcome-unknown");
         }
     }
 
-    /** A node without its storage can be neither a candidate nor the primary. */
-    void storageFailed() {
-        wantedEpoch = 0;
-        resign(Long.MAX_VALUE, "The storage of the primary failed while this append waited", "its storage has failed");
-    }
-
-    private boolean resign(long belowEpoch, String toWaiters, String why) {
+    boolean resign(long belowEpoch, String toWaiters, String why) {
         Optional<Runnable> answers = parts.primaryLog().stepDownBelow(belowEpoch, toWaiters);
         answers.ifPresent(answer -> {
             environment.executor().execute(answer);
