@@ -467,6 +467,13 @@ public final class ReplicatedLogNode {
                     }
 
                     @Override
+                    public boolean isStranger() {
+                        return config.isUrlConfigured()
+                                && config.failover() != Failover.NONE
+                                && leadership().membership().exclusion().isPresent();
+                    }
+
+                    @Override
                     public void agrees() {
                         storage.divergence().ended();
                     }

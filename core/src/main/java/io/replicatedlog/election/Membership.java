@@ -102,7 +102,7 @@ public final class Membership {
     }
 
     /** The reason why this node is not a member or learner; empty if it is one, or if that is unknown. */
-    Optional<String> exclusion() {
+    public Optional<String> exclusion() {
         return members()
                 .filter(members -> members.isNewerThan(Members.NONE))
                 .filter(members -> !members.contains(self) && !members.isLearner(self))

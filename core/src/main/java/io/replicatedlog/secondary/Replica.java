@@ -130,6 +130,14 @@ public final class Replica {
             return false;
         }
 
+        /**
+         * Returns whether this node is surely no member or learner, and so gets the calls for one whose address it has taken. It must not
+         * replace that member's storage, which may come back without the entries that were committed meanwhile.
+         */
+        default boolean isStranger() {
+            return false;
+        }
+
         /** Committed entries are trimmed next: this is the last moment to read them. */
         default void trims() {}
 
@@ -401,7 +409,7 @@ public final class Replica {
         Identity before = store.load();
         boolean isMatched =
                 end >= batch.start() && before.matched() < batch.currentEpoch().number();
-        boolean isRefilled = !before.isComplete() && refill.isDone(end, batch.confirmed());
+        boolean isRefilled = !before.isComplete() && refill.isDone(end, batch.confirmed()) && !listener.isStranger();
         if (!isMatched && !isRefilled && !isIdle) {
             return before;
         }

@@ -10,6 +10,7 @@ import java.util.OptionalInt;
  * The validated, immutable configuration of this node. Created by {@link NodeConfigReader}.
  *
  * @param url where other nodes and clients reach this node
+ * @param isUrlConfigured whether a setting names that URL. Otherwise it is a guess, and the others may know this node by another one
  * @param members all nodes, including this one, in the configured order; empty if this node receives the list from
  *     the node that creates the log
  * @param createsLog whether this node creates the log if no node has one
@@ -32,6 +33,7 @@ import java.util.OptionalInt;
  */
 public record NodeConfig(
         URI url,
+        boolean isUrlConfigured,
         List<URI> members,
         boolean createsLog,
         boolean forbidsEmptyLog,

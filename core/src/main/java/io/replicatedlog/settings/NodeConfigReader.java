@@ -97,6 +97,7 @@ public final class NodeConfigReader {
         int electionTimeoutMs = number("replicatedlog.election-timeout-ms", 1_000, 50, 600_000);
         return new NodeConfig(
                 url,
+                nodes.isPresent() || value("replicatedlog.advertised-url").isPresent(),
                 members,
                 createsLog,
                 forbidsEmptyLog(storage),

@@ -127,7 +127,8 @@ class RemoteNode implements Peer {
                             called.replicationInvariants.voted(request.vote(), position);
                             return position;
                         },
-                        true)
+                        // A node that knows of its hung disk rejects the request at once.
+                        called.disk.liveness().failure().isEmpty())
                 .thenApply(position -> {
                     caller.replicationInvariants.granted(request.vote(), called, position);
                     return position;

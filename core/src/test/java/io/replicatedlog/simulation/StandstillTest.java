@@ -503,6 +503,28 @@ class StandstillTest {
         });
     }
 
+    /** Otherwise the member could return without the entry, and elect a primary together with the other secondary. */
+    @Test
+    void shouldNotCountANewNodeThatHasTakenTheAddressOfAMember() {
+        PacedCluster.forEachSeed(SEEDS, 4, paced -> {
+            Node stranger = paced.spare(1).getFirst();
+            Node primary = paced.start();
+            List<Node> secondaries = paced.others(primary).stream()
+                    .filter(node -> node != stranger)
+                    .toList();
+            secondaries.getFirst().kill();
+            paced.cluster.misdirected.put(secondaries.getFirst(), stranger);
+            paced.runFor(10_000);
+            long committed = primary.committed();
+
+            secondaries.getLast().kill();
+            paced.append(primary, 1, 10);
+
+            paced.await("the stranger's copy", 1_000, () -> stranger.log().durable() > committed);
+            paced.assertThroughout("no commit", 5_000, () -> primary.committed() == committed);
+        });
+    }
+
     @Test
     void shouldLeaveTheElectionToQuickNodesOnceItsOwnVoteIsSlow() {
         PacedCluster.forEachSeed(SEEDS, 5, paced -> {
