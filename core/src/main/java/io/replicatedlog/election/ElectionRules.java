@@ -322,6 +322,9 @@ final class ElectionRules {
         } else if (holdsOffRivals()) {
             // On slow disks, the request times out and comes again. A new election for each one might never end.
             step.reply(voted, null);
+        } else if (over.isPresent() && withoutPrimaryMs().orElse(0) >= 2 * timeoutMs) {
+            // The request has outlived its transfer, as in a pause of this process.
+            refuse(voted, Reason.FENCED, "This node no longer receives heartbeats in " + over.get());
         } else {
             learn(lastEpoch);
             stand(voters().orElseThrow(), true, voted);

@@ -8,9 +8,11 @@ import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Handover;
 import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -30,6 +32,7 @@ final class LeadershipRules {
     private final OwnReport ownReport;
     private final Pings pings;
     private final SlowPrimary slowPrimary;
+    private final Set<LeadershipTransfer> transfers = new HashSet<>();
 
     /** Of the last epoch in which this node was the primary; {@code null} before the first. */
     private Tenure tenure;
@@ -91,7 +94,7 @@ final class LeadershipRules {
             }
             case Event.SuccessorRequested(var reply) ->
                 step.reply(reply, step.node().isEstablished() ? tenure().successor(any -> true) : Optional.empty());
-            case Event.TransferRequested(var plan) -> new LeadershipTransfer(plan, step, peers, elections).start();
+            case Event.TransferRequested(var plan) -> transfer(plan);
         }
         recordPrimary();
         return step.end();
@@ -111,9 +114,13 @@ final class LeadershipRules {
 
     private Tenure tenure() {
         if (tenure == null || !tenure.isCurrent()) {
-            tenure = new Tenure(step, peers, elections, pings, ownReport, slowPrimary);
+            tenure = new Tenure(step, peers, elections, pings, ownReport, slowPrimary, this::transfer);
         }
         return tenure;
+    }
+
+    private void transfer(LeadershipTransfer.Plan plan) {
+        new LeadershipTransfer(plan, step, peers, elections, transfers).start();
     }
 
     private void rejected(Event.Rejected rejection) {

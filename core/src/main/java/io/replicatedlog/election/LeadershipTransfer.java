@@ -3,10 +3,12 @@ package io.replicatedlog.election;
 import static java.util.logging.Level.INFO;
 
 import io.replicatedlog.election.Leadership.Transfer;
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Handover;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,6 +26,12 @@ final class LeadershipTransfer {
     private final ElectionRules elections;
     private final long startedMs;
 
+    /** The epoch that is handed over; empty for a transfer to this node. */
+    private final Optional<Epoch> over;
+
+    /** All transfers of this node that reject appends. */
+    private final Set<LeadershipTransfer> running;
+
     /** The start of the timeout. It moves while the other member may still catch up. */
     private long waitingSinceMs;
 
@@ -38,17 +46,20 @@ final class LeadershipTransfer {
     record Plan(
             Member to, long catchUpMs, boolean isForSlowness, boolean isForStop, CompletableFuture<Transfer> reply) {}
 
-    LeadershipTransfer(Plan plan, Step step, Peers peers, ElectionRules elections) {
+    LeadershipTransfer(Plan plan, Step step, Peers peers, ElectionRules elections, Set<LeadershipTransfer> running) {
         this.plan = plan;
         this.step = step;
         this.peers = peers;
         this.elections = elections;
+        this.running = running;
+        this.over = step.node().epoch().map(Snapshot.OwnEpoch::id);
         this.startedMs = step.nowMs();
         this.waitingSinceMs = startedMs;
     }
 
     void start() {
         if (!plan.to().equals(step.settings().self())) {
+            running.add(this);
             step.log(INFO, "Transferring leadership to " + plan.to());
             step.emit(new Effect.RejectAppends(Cause.TRANSFER, "leadership is being transferred to " + plan.to()));
         }
@@ -60,8 +71,14 @@ final class LeadershipTransfer {
                 step.isPrimary() ? Optional.of(step.settings().self()) : elections.sender();
         boolean isDone = plan.isForStop() ? !step.isPrimary() : primary.equals(Optional.of(plan.to()));
         boolean isExtended = !plan.isForStop() && elections.awaitsElection(); // as on slow disks
-        if (isDone || step.nowMs() - waitingSinceMs >= 2 * step.settings().timeoutMs() && !isExtended) {
-            step.emit(new Effect.EndRejection(Cause.TRANSFER));
+        boolean leadsAgain =
+                step.isPrimary() && !over.equals(Optional.of(step.epoch().id()));
+        if (isDone
+                || leadsAgain
+                || step.nowMs() - waitingSinceMs >= 2 * step.settings().timeoutMs() && !isExtended) {
+            if (running.remove(this) && running.isEmpty()) {
+                step.emit(new Effect.EndRejection(Cause.TRANSFER));
+            }
             step.reply(plan.reply(), isDone ? Transfer.DONE : Transfer.FAILED);
             return;
         }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -47,6 +48,7 @@ final class Tenure {
     private final Pings pings;
     private final OwnReport own;
     private final SlowPrimary slowPrimary;
+    private final Consumer<Plan> transfers;
     private final long startMs;
     private final Standstill standstill;
     private final LinkLoad load;
@@ -69,7 +71,14 @@ final class Tenure {
     /** Set from the decision to step down. The end of the epoch may have to wait for a write to the log. */
     private boolean hasResigned;
 
-    Tenure(Step step, Peers peers, ElectionRules elections, Pings pings, OwnReport own, SlowPrimary slowPrimary) {
+    Tenure(
+            Step step,
+            Peers peers,
+            ElectionRules elections,
+            Pings pings,
+            OwnReport own,
+            SlowPrimary slowPrimary,
+            Consumer<Plan> transfers) {
         this.epoch = step.epoch().id();
         this.settings = step.settings();
         this.step = step;
@@ -77,6 +86,7 @@ final class Tenure {
         this.elections = elections;
         this.pings = pings;
         this.own = own;
+        this.transfers = transfers;
         this.slowPrimary = slowPrimary;
         this.startMs = step.nowMs();
         this.standstill = new Standstill(step, peers);
@@ -136,18 +146,17 @@ final class Tenure {
                     .or(this::ifFull)
                     .or(this::ifImpaired)
                     .or(this::ifSlow)
-                    .ifPresent(LeadershipTransfer::start);
+                    .ifPresent(transfers);
         }
     }
 
-    private LeadershipTransfer transfer(Member to, String why, boolean isForSlowness) {
+    private Plan transfer(Member to, String why, boolean isForSlowness) {
         step.log(WARNING, "This primary hands over to " + to + ", because " + why);
         long catchUpMs = TIMEOUTS_TO_CATCH_UP * settings.timeoutMs();
-        Plan plan = new Plan(to, catchUpMs, isForSlowness, false, new CompletableFuture<>());
-        return new LeadershipTransfer(plan, step, peers, elections);
+        return new Plan(to, catchUpMs, isForSlowness, false, new CompletableFuture<>());
     }
 
-    private Optional<LeadershipTransfer> ifUnreachable() {
+    private Optional<Plan> ifUnreachable() {
         return successor(member -> peers.reports(member, report -> report.canLead() && report.has(Flag.OFFERS_TO_LEAD)))
                 .map(to -> transfer(
                         to,
@@ -156,27 +165,26 @@ final class Tenure {
     }
 
     /** The primary learns of other full disks sooner than the secondaries do. About a node that it does not reach, they know more. */
-    private Optional<LeadershipTransfer> ifFull() {
+    private Optional<Plan> ifFull() {
         long withRoom =
                 peers.others().stream().filter(other -> !peers.isFull(other)).count();
         return successor(member -> !step.storage().hasRoom() && withRoom >= peers.majority() && canLead(member))
                 .map(to -> transfer(to, "its disk is full", false));
     }
 
-    private Optional<LeadershipTransfer> ifImpaired() {
+    private Optional<Plan> ifImpaired() {
         return successor(member -> failingLooks > QUIET_PERIODS && canLead(member) && !isImpaired(member))
                 .map(to -> transfer(to, "its index of streams or idempotency keys fails", false));
     }
 
     /** Behind a link that cannot carry the load, no secondary catches up until the transfer stops the appends. */
-    private Optional<LeadershipTransfer> ifSlow() {
+    private Optional<Plan> ifSlow() {
         Optional<SlowNode> slow = slowNodes.stream()
                 .filter(node -> node.member().equals(settings.self()))
                 .findFirst();
         boolean isFarBehind = load.isFarBehind();
         boolean mayGo = slowPrimary.mayGo(epoch, startMs, slow, isFarBehind);
-        Optional<LeadershipTransfer> transfer = slow.filter(
-                        any -> mayGo && !step.epoch().isHeld())
+        Optional<Plan> transfer = slow.filter(any -> mayGo && !step.epoch().isHeld())
                 .flatMap(self -> successor(member -> canLead(member)
                                 && !isImpaired(member)
                                 && speeds().isQuickerThan(self, member)

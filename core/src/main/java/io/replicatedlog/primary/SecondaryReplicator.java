@@ -475,11 +475,14 @@ public final class SecondaryReplicator {
         return true;
     }
 
-    /** Ends the epoch first if the secondary knows a higher one of the same log. */
+    /** Ends the epoch first if the secondary knows a higher one of the same log. A removed node may have stood in vain. */
     private void refused(Batch batch, ReplicationRefusedException refused) {
         Epoch current = batch.currentEpoch();
         boolean isOver = refused.reason() == ReplicationRefusedException.Reason.FENCED
                 && refused.epoch() >= current.number()
+                && log.members()
+                        .filter(list -> list.contains(member) || list.isLearner(member))
+                        .isPresent()
                 && refused.currentEpoch()
                         .map(followed -> followed.logId().equals(current.logId()))
                         .orElse(true);
