@@ -103,7 +103,7 @@ final class ElectionRules {
     private record PreVoting(PreVote preVote, long startedMs) implements State {}
 
     /** @param isRequested whether a primary or an operator has asked for the election */
-    private record StoringVote(Voters voters, long epoch, boolean isRequested) implements State {}
+    private record StoringVote(long epoch, boolean isRequested) implements State {}
 
     /** @param claimsUntilMs see {@link #holdsOffRivals} */
     private record Candidate(Election election, boolean isRequested, long claimsUntilMs) implements State {}
@@ -258,7 +258,7 @@ final class ElectionRules {
     private void ask(Voters voters, LogPosition own) {
         learn(own.lastEpoch());
         if (settings.isFixed()) { // no other node can be the primary
-            stand(voters, false, new CompletableFuture<>());
+            stand(false, new CompletableFuture<>());
             return;
         }
         PreVote preVote = new PreVote(voters, own);
@@ -297,7 +297,9 @@ final class ElectionRules {
         if (preVote.isWon(isLate)) {
             state = new Following();
             learn(preVote.epoch());
-            voters().filter(any -> !isStopping).ifPresent(voters -> stand(voters, false, new CompletableFuture<>()));
+            if (!isStopping && voters().isPresent()) {
+                stand(false, new CompletableFuture<>());
+            }
         } else if (isLate) {
             state = new Following();
             learn(preVote.epoch());
@@ -327,7 +329,7 @@ final class ElectionRules {
             refuse(voted, Reason.FENCED, "This node no longer receives heartbeats in " + over.get());
         } else {
             learn(lastEpoch);
-            stand(voters().orElseThrow(), true, voted);
+            stand(true, voted);
         }
     }
 
@@ -335,11 +337,11 @@ final class ElectionRules {
     //
     // As for any vote, its own lower epoch ends first, and it acknowledges no batch of a lower epoch from then on.
 
-    private void stand(Voters voters, boolean isRequested, CompletableFuture<Void> voted) {
+    private void stand(boolean isRequested, CompletableFuture<Void> voted) {
         giveUp();
         learn(step.node().identity().epoch());
         long epoch = EpochNumbers.after(highestEpoch, step.node().wallClockMs(), random);
-        state = new StoringVote(voters, epoch, isRequested);
+        state = new StoringVote(epoch, isRequested);
         step.emit(new Effect.StoreOwnVote(epoch, voted));
     }
 
@@ -359,7 +361,12 @@ final class ElectionRules {
         if (!(state instanceof StoringVote stored) || stored.epoch() != epoch) {
             return;
         }
-        Election election = new Election(epoch, stored.voters(), own, step, peers);
+        Optional<Voters> voters = voters(); // a rejection may have shown newer members meanwhile
+        if (voters.isEmpty()) {
+            giveUp();
+            return;
+        }
+        Election election = new Election(epoch, voters.get(), own, step, peers);
         long claimsMs = TIMEOUTS_OF_FAILOVER * timeoutMs + 4 * (step.nowMs() - voteBegunMs);
         state = new Candidate(election, stored.isRequested(), step.nowMs() + claimsMs);
         followed = null;

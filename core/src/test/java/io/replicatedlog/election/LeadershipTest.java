@@ -12,11 +12,13 @@ import io.replicatedlog.election.Leadership.Role;
 import io.replicatedlog.election.SampleNode.Configured;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.runtime.RequestRefusedException;
@@ -169,6 +171,7 @@ class LeadershipTest {
     void shouldNotOutbidARivalOfWhichTheRulesHaveNotLearnedYet() {
         node.startsPreVote();
         node.third.refusesPreVote(Reason.FENCED, 20);
+        node.passes(0);
         node.second.grantsPreVote(node.position()); // the write of a vote in epoch 21 is due
 
         node.votesFor(3, 10);
@@ -187,6 +190,19 @@ class LeadershipTest {
 
         assertThat(node.stored().epoch()).isEqualTo(LAST_EPOCH);
         assertThat(node.role()).isEqualTo(Role.SECONDARY);
+    }
+
+    /** Otherwise every voter would reject it, and a fixed primary would keep asking for ever. */
+    @Test
+    void shouldRequestVotesWithTheMembersThatItHasLearnedDuringItsOwnVote() {
+        Members newer = SampleMembers.members(3).inEpoch(LAST_EPOCH + 1);
+        node.startsPreVote();
+        node.second.grantsPreVote(node.position());
+
+        node.third.knowsMembers(newer);
+        node.passes(0);
+
+        assertThat(node.second.voteRequests()).extracting(VoteRequest::members).containsExactly(Optional.of(newer));
     }
 
     @Test
