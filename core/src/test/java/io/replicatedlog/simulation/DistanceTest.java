@@ -88,7 +88,7 @@ class DistanceTest {
 
     @Test
     void shouldKeepThePrimaryWhenTheLinksTurnThinUnderAFullWindow() {
-        PacedCluster.forEachSeed(SEEDS / 2, 3, paced -> {
+        PacedCluster.forEachSeed(2 * SEEDS, 3, paced -> {
             Node primary = startApart(paced, 30);
             BooleanSupplier noElection = paced.noElection();
             for (int i = 0; i < 100; i++) {

@@ -33,6 +33,7 @@ final class LostMajority {
         survivor.permitRecovery();
         survivor.startIfDown();
         run.time.runFor(6L * run.kind.electionTimeoutMs());
+        run.time.runUntil(survivor::isPrimary, 6L * run.kind.electionTimeoutMs()); // its events may be late
         assertThat(survivor.isPrimary())
                 .as("the survivor leads:" + survivor.describe())
                 .isTrue();

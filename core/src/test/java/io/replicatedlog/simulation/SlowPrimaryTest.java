@@ -332,9 +332,7 @@ class SlowPrimaryTest {
             primary.machine.uplink.limit(20 * PacedCluster.MBIT_PER_SECOND);
             primary.machine.slowDisk.setFsyncMs(400);
             paced.runFor(5_000);
-            for (int i = 0; i < 12; i++) {
-                paced.append(primary, 10, PacedCluster.MEGABYTE / 10);
-            }
+            paced.append(primary, 120, PacedCluster.MEGABYTE / 10); // one request, which admission cannot spread out
 
             paced.await("an attempt", 40_000, () -> !primary.acceptsAppends());
 
