@@ -115,10 +115,19 @@ final class Call {
 
     /** @return an answer with status 200; completes exceptionally with a {@link LogException} */
     CompletableFuture<Reply> send() {
+        return sendAfter(CompletableFuture.completedFuture(null));
+    }
+
+    /** As {@link #send()}. The time-out runs during the wait, too. */
+    CompletableFuture<Reply> sendAfter(CompletableFuture<Void> permit) {
         request = shared == null ? source.get() : null;
         Runnable cancelTimeout = nodes.time().after(Math.max(0, deadlineMs - startedMs), this::timeOut);
         result.whenComplete((reply, failure) -> cancelTimeout.run());
-        startAttempt();
+        if (permit.isDone()) {
+            startAttempt(); // a failure to start reaches the caller
+        } else {
+            permit.thenRun(this::startAttempt);
+        }
         return result;
     }
 

@@ -69,7 +69,26 @@ final class Decision {
 
     /** Decides on the calling thread. */
     Optional<Appended> run(Deadline deadline) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        try {
+            deadline.read(() -> turn(ended));
+            return decideUntilStored(deadline);
+        } finally {
+            ended.complete(null);
+        }
+    }
+
+    /** As {@link #run}, for a function that returns no message, and so can meet no conflict. */
+    void readOnly(Deadline deadline) {
         deadline.read(writer::turn);
+        decideUntilStored(deadline);
+    }
+
+    private CompletableFuture<Void> turn(CompletableFuture<Void> ended) {
+        return CompletableFuture.allOf(writer.turn(), reader.turnToDecide(entries.keySet(), ended));
+    }
+
+    private Optional<Appended> decideUntilStored(Deadline deadline) {
         while (true) {
             for (Optional<String> unread = unread(); unread.isPresent(); unread = unread()) {
                 String stream = unread.get();
@@ -91,12 +110,14 @@ final class Decision {
     CompletionStage<Optional<Appended>> start() {
         CompletionStage<Optional<Appended>> stage = reader.stage(result);
         given = stage.toCompletableFuture();
-        writer.turn().thenRun(this::proceed).exceptionally(this::fail);
+        turn(result.handle((any, failure) -> null)).thenRun(this::proceed).exceptionally(this::fail);
         return stage;
     }
 
     private void proceed() {
-        if (!given.isDone()) {
+        if (given.isDone()) {
+            result.cancel(false);
+        } else {
             unread().ifPresentOrElse(
                             stream -> read(stream)
                                     .thenAccept(page -> {

@@ -142,6 +142,9 @@ final class EventClasses<E> {
         }
         try {
             return Optional.of(root.cast(type.cast(reader.read(message, json, type))));
+        } catch (StrictReading.Mismatch e) {
+            throw new UnreadableEventException(
+                    place.get() + " is no " + type.getSimpleName() + ". " + e.getMessage(), e);
         } catch (IOException | RuntimeException e) {
             throw new UnreadableEventException(place.get() + " is no " + type.getSimpleName() + hint(type), e);
         }

@@ -159,10 +159,11 @@ public class Events<E> {
      */
     public List<E> history(String stream) {
         List<E> all = new ArrayList<>();
-        decide(stream, past -> {
-            all.addAll(past);
-            return List.of();
-        });
+        new Decision(writer, reader, List.of(stream), new DecideOptions(), entries -> {
+                    typed(entries.get(stream)).map(StoredEvent::data).forEach(all::add);
+                    return new AtomicAppend();
+                })
+                .readOnly(deadline());
         return List.copyOf(all);
     }
 

@@ -35,6 +35,8 @@ final class LogReader {
     private final Set<Call> pendingReads;
 
     private final AtomicBoolean isClosed;
+    private final ReadPermits permits;
+    private final DecisionQueue decisions;
 
     /**
      * @param nodes the nodes for reads. Appends have their own route, which leads to the primary
@@ -54,6 +56,8 @@ final class LogReader {
         this.cancellations = ConcurrentHashMap.newKeySet();
         this.pendingReads = ConcurrentHashMap.newKeySet();
         this.isClosed = new AtomicBoolean();
+        this.permits = new ReadPermits(nodes.time());
+        this.decisions = new DecisionQueue(nodes.time());
     }
 
     private LogReader(LogReader other, long timeoutMs) {
@@ -64,6 +68,8 @@ final class LogReader {
         this.cancellations = other.cancellations;
         this.pendingReads = other.pendingReads;
         this.isClosed = other.isClosed;
+        this.permits = other.permits;
+        this.decisions = other.decisions;
     }
 
     /** Returns a reader that is closed together with this one. */
@@ -85,6 +91,21 @@ final class LogReader {
         return stage(over);
     }
 
+    /** As {@link DecisionQueue#enter}, but the wait also ends at the close, and fails at the time-out. */
+    CompletableFuture<Void> turnToDecide(Set<String> streams, CompletableFuture<Void> ended) {
+        CompletableFuture<Void> turn = decisions.enter(streams, ended).copy();
+        if (!turn.isDone()) {
+            String why = "Timed out behind this client's earlier decisions on the same streams";
+            Runnable cancelTimeout = nodes.time()
+                    .after(
+                            timeoutMs,
+                            () -> turn.completeExceptionally(new UnavailableException(Reason.NODES, why, null)));
+            turn.whenComplete((any, failure) -> cancelTimeout.run());
+            cancelOnClose(turn, () -> turn.complete(null));
+        }
+        return turn;
+    }
+
     void passed(Position entry) {
         witness.accept(entry);
     }
@@ -96,7 +117,9 @@ final class LogReader {
     /** Sends a read. The result completes on a thread of the client, so it is not for the application. */
     <T> CompletableFuture<T> fetch(NodeRequest request, Function<Reply, T> parser) {
         Call call = new Call(nodes, request, nodes.time().nowMs() + timeoutMs);
-        CompletableFuture<Reply> reply = call.send();
+        CompletableFuture<Void> permit = permits.acquire();
+        CompletableFuture<Reply> reply = call.sendAfter(permit);
+        reply.whenComplete((any, failure) -> permits.release(permit));
         pendingReads.add(call);
         reply.whenComplete((any, failure) -> pendingReads.remove(call));
         cancelOnClose(reply, () -> call.abort(Reason.CLOSED, Transport.CLOSED));

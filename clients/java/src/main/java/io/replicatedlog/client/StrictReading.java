@@ -45,6 +45,15 @@ final class StrictReading implements EventMapper.Reading {
     private final EventMapper.Reading lenient;
     private final Map<Class<?>, FieldNames> names = new ConcurrentHashMap<>();
 
+    /** Its message quotes no value, unlike that of a mapper. */
+    static final class Mismatch extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private Mismatch(String message) {
+            super(message);
+        }
+    }
+
     /** For a mapper without switches. */
     StrictReading(EventMapper.Reading mapper) {
         this(mapper, mapper, true);
@@ -93,7 +102,7 @@ final class StrictReading implements EventMapper.Reading {
                 && checksNumbers
                 && BITS.containsKey(raw)
                 && !fits(number, BITS.get(raw))) {
-            throw new IOException("The message has a number that is no " + raw.getSimpleName()
+            throw new Mismatch("The message has a number that is no " + raw.getSimpleName()
                     + ". For fractions or larger numbers, use BigDecimal");
         }
     }
@@ -117,8 +126,8 @@ final class StrictReading implements EventMapper.Reading {
         FieldNames fields = names.computeIfAbsent(raw, any -> new FieldNames(raw, lenient));
         Optional<String> missing = fields.missingPrimitive(object);
         if (missing.isPresent()) {
-            throw new IOException("The message has no value for the field " + missing.get() + " of "
-                    + raw.getSimpleName() + ". If it may be absent, give it a boxed type, such as Long");
+            throw new Mismatch("The message has no value for the field " + missing.get() + " of " + raw.getSimpleName()
+                    + ". If it may be absent, give it a boxed type, such as Long");
         }
         for (Map.Entry<String, JsonValue> stored : object.entrySet()) {
             Optional<Field> field = fields.plainField(stored.getKey(), object);

@@ -202,7 +202,7 @@ public class EventPortabilityTest {
         assertUnreadable(Renamed.class, mapper, "{'type':'renamed','amount':19.99}");
         assertUnreadable(Plain.class, mapper, "{'type':'plain','cents':9223372036854775808}");
         assertThatThrownBy(() -> read(Plain.class, mapper, "{'type':'plain'}"))
-                .hasStackTraceContaining("field cents of Plain. If it may be absent, give it a boxed type");
+                .hasMessageContaining("field cents of Plain. If it may be absent, give it a boxed type");
     }
 
     private static void assertUnreadable(Class<?> type, Object mapper, String json) {
