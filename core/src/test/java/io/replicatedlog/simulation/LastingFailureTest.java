@@ -22,7 +22,7 @@ class LastingFailureTest {
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 60 * MINUTE_MS;
 
-    /** An hour without a failure writes 460 kB, with the rewrites after trims. It reads 6 MB and runs 250,000 tasks. */
+    /** An hour without a failure writes 480 kB, with the rewrites after trims. It reads 6 MB and runs 375,000 tasks. */
     private static final Limits USUAL = new Limits(100, 540_000, MINUTE_MS);
 
     private static final long MAX_READ_BYTES = 10_000_000;

@@ -75,7 +75,7 @@ final class MeteredCluster implements AutoCloseable {
     MeteredCluster() {
         run.heal();
         run.invariants.skip();
-        cluster.nodes.forEach(node -> node.disk.segmentBytes = OptionalInt.of(1_500));
+        cluster.nodes.forEach(node -> node.disk.segmentBytes = OptionalInt.of(800));
         cluster.nodes.forEach(Node::startIfDown);
         run.time.runFor(10_000);
         primary = cluster.primary().orElseThrow();
