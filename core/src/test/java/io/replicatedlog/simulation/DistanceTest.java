@@ -74,7 +74,7 @@ class DistanceTest {
             BooleanSupplier noElection = paced.noElection();
             paced.nodes.forEach(node -> node.machine.uplink.limit(10 * MBIT_PER_SECOND));
 
-            appendMegabytes(paced, primary, 8);
+            paced.append(primary, 80, MEGABYTE / 11); // one request, which admission cannot spread out
 
             paced.assertThroughout(
                     "no failed call",
