@@ -721,7 +721,10 @@ final class ElectionRules {
     }
 
     private boolean isAsking() {
-        return state instanceof PreVoting || state instanceof Candidate;
+        return switch (state) {
+            case PreVoting _, Candidate _ -> true;
+            case Following _, StoringVote _, Leading _ -> false;
+        };
     }
 
     private boolean isRecent(long atMs) {

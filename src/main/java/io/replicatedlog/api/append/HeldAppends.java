@@ -176,11 +176,14 @@ final class HeldAppends {
         }
 
         void answered(AppendResult answer) {
-            if (answer instanceof AppendResult.Accepted) {
-                result.complete(answer);
-                return;
+            switch (answer) {
+                case AppendResult.Accepted _ -> result.complete(answer);
+                case AppendResult.Failed _ -> retryOrComplete(answer, List.of(answer));
+                case AppendResult.Listed list -> retryOrComplete(answer, list.results());
             }
-            List<AppendResult> results = answer instanceof AppendResult.Listed list ? list.results() : List.of(answer);
+        }
+
+        private void retryOrComplete(AppendResult answer, List<AppendResult> results) {
             if (results.stream().anyMatch(this::mayPass) && isSafeToRepeat(results) && !shutdown.isStopping()) {
                 long patientUntilMs = Math.min(startMs + submission.timeoutMs(), clock.nowMs() + PATIENCE_MS);
                 deadlineMs = Math.min(deadlineMs, patientUntilMs);
@@ -231,16 +234,21 @@ final class HeldAppends {
 
     /** The refusal of the last attempt says nothing about the earlier ones. */
     private static AppendResult doubted(AppendResult result) {
-        if (result instanceof AppendResult.Listed list) {
-            return new AppendResult.Listed(
-                    list.results().stream().map(HeldAppends::doubted).toList(), list.logId());
-        }
-        return problem(result)
-                .filter(problem -> !DECISIVE.contains(problem.type()) && problem.type() != ProblemType.OUTCOME_UNKNOWN)
-                .<AppendResult>map(problem -> new AppendResult.Failed(Problem.of(
+        return switch (result) {
+            case AppendResult.Listed(List<AppendResult> results, String logId) ->
+                new AppendResult.Listed(
+                        results.stream().map(HeldAppends::doubted).toList(), logId);
+            case AppendResult.Failed failed
+            when isInconclusive(failed.problem().type()) ->
+                new AppendResult.Failed(Problem.of(
                         ProblemType.OUTCOME_UNKNOWN,
                         "The last primary may have stored this append. The next attempt was refused: "
-                                + problem.detail())))
-                .orElse(result);
+                                + failed.problem().detail()));
+            case AppendResult.Failed _, AppendResult.Accepted _ -> result;
+        };
+    }
+
+    private static boolean isInconclusive(ProblemType type) {
+        return !DECISIVE.contains(type) && type != ProblemType.OUTCOME_UNKNOWN;
     }
 }

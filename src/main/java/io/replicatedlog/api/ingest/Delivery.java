@@ -58,13 +58,10 @@ final class Delivery {
     }
 
     private void answered(AppendResult one) {
-        if (one instanceof AppendResult.Failed failed) {
-            failed(failed);
-        } else if (one instanceof AppendResult.Accepted accepted
-                && accepted.answer().satisfied() == null) {
-            stored(accepted);
-        } else {
-            endInDoubt("too few nodes have stored them in time");
+        switch (one) {
+            case AppendResult.Failed failed -> failed(failed);
+            case AppendResult.Accepted accepted when accepted.answer().satisfied() == null -> stored(accepted);
+            case AppendResult.Accepted _, AppendResult.Listed _ -> endInDoubt("too few nodes have stored them in time");
         }
     }
 
