@@ -49,6 +49,11 @@ class ArchitectureTest {
         CodeRules.checkSimulated(CLASSES, Set.of("ReplicatedLogNode"), Set.of("time.Clock", "primary.BatchDelay"));
     }
 
+    @Test
+    void shouldStartNoVirtualThreads() {
+        CodeRules.checkNoVirtualThreads(CLASSES);
+    }
+
     /** They reach the rest of the node only through events, snapshots and effects, so every other type that they name is a value. */
     @Test
     void shouldKeepLocksPeersAndDisksOutOfTheRulesOfLeadership() throws IOException {

@@ -59,6 +59,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void shouldStartNoVirtualThreads() {
+        CodeRules.checkNoVirtualThreads(CLASSES);
+    }
+
+    @Test
     void shouldFollowTheRulesForEveryClass() {
         CodeRules.checkEveryClass(CLASSES);
     }

@@ -80,6 +80,16 @@ public final class CodeRules {
         checkThreadsAndNames(classes);
     }
 
+    /** A virtual thread needs a free carrier, and a hung disk can occupy them all. Elections and replication must not depend on that. */
+    public static void checkNoVirtualThreads(JavaClasses classes) {
+        Set<String> starters = Set.of("ofVirtual", "startVirtualThread", "newVirtualThreadPerTaskExecutor");
+        noClasses()
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "a virtual thread is started", access -> starters.contains(access.getName())))
+                .check(classes);
+    }
+
     /** No class drops a thread's class loader, or has a name that says nothing. */
     public static void checkThreadsAndNames(JavaClasses classes) {
         THREADS_KEEP_THEIR_CLASS_LOADER.check(classes);
