@@ -15,6 +15,11 @@ public final class Varints {
         out.put((byte) rest);
     }
 
+    /** The number of bytes that {@link #put} writes. */
+    public static int size(long number) {
+        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(number | 1), 7);
+    }
+
     public static long get(ByteBuffer in) {
         long number = 0;
         for (int shift = 0; ; shift += 7) {

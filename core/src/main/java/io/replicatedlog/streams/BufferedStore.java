@@ -99,10 +99,15 @@ final class BufferedStore {
         return buffer.size();
     }
 
+    /** The heap that these values take. */
+    long unsavedHeapBytes() {
+        return buffer.heapBytes();
+    }
+
     /** Writes the buffer and more changes to the store at once. After a failure the buffer is unchanged. */
     void save(Map<String, byte[]> changes) {
         writes.run(() -> {
-            NavigableMap<String, byte[]> all = buffer.copy();
+            Map<String, byte[]> all = buffer.copy();
             all.putAll(changes);
             store.write(all);
         });

@@ -4,85 +4,99 @@ import io.replicatedlog.runtime.Varints;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The offsets of some consecutive entries of one stream; at least one. Immutable. */
+/** The offsets of some consecutive entries of one stream; at least one. It stays encoded, so that adding one is cheap. Immutable. */
 final class OffsetRun {
 
     private static final int MAX_NUMBER_BYTES = 10;
 
-    /** The offset of the entry of the stream before these; -1 if none is known. */
-    private final long before;
+    /**
+     * A flag, which is 1 if the stream was empty, or forgotten, when the first of these entries was appended. Then {@link #before} plus
+     * one, and the difference of each offset from the one before, as {@link Varints}.
+     */
+    private final byte[] bytes;
 
-    /** True if the stream was empty, or forgotten, when the first of these entries was appended. */
-    private final boolean isBeginning;
+    private final int size;
+    private final long last;
 
-    private final long[] offsets;
+    private OffsetRun(byte[] bytes, int size, long last) {
+        this.bytes = bytes;
+        this.size = size;
+        this.last = last;
+    }
 
-    OffsetRun(long before, boolean isBeginning, long... offsets) {
-        this.before = before;
-        this.isBeginning = isBeginning;
-        this.offsets = offsets.clone();
+    /** @param before the offset of the previous entry of the stream; -1 if none is known */
+    static OffsetRun of(long before, boolean isBeginning, long offset) {
+        ByteBuffer out = ByteBuffer.allocate(1 + MAX_NUMBER_BYTES).put((byte) (isBeginning ? 1 : 0));
+        Varints.put(out, before + 1);
+        return new OffsetRun(Arrays.copyOf(out.array(), out.position()), 0, before).with(offset);
     }
 
     OffsetRun with(long offset) {
-        long[] longer = Arrays.copyOf(offsets, offsets.length + 1);
-        longer[offsets.length] = offset;
-        return new OffsetRun(before, isBeginning, longer);
+        byte[] longer = Arrays.copyOf(bytes, bytes.length + Varints.size(offset - last));
+        Varints.put(ByteBuffer.wrap(longer).position(bytes.length), offset - last);
+        return new OffsetRun(longer, size + 1, offset);
     }
 
     int size() {
-        return offsets.length;
+        return size;
     }
 
     long first() {
-        return offsets[0];
+        ByteBuffer in = numbers(bytes);
+        return Varints.get(in) - 1 + Varints.get(in);
     }
 
     long last() {
-        return offsets[offsets.length - 1];
+        return last;
+    }
+
+    /** The offset of the entry of the stream before these; -1 if none is known. */
+    long before() {
+        return Varints.get(numbers(bytes)) - 1;
     }
 
     /** Returns whether the stream begins with this run, at or after an offset. */
     boolean beginsFrom(long offset) {
-        return isBeginning && first() >= offset;
+        return bytes[0] == 1 && first() >= offset;
     }
 
     /** The last entry of the stream below an offset, or else before this run; -1 if none is known. */
     long lastBelow(long offset) {
-        int below = countBelow(offset);
-        return below == 0 ? before : offsets[below - 1];
+        long[] below = between(0, offset);
+        return below.length == 0 ? before() : below[below.length - 1];
     }
 
     /** The offsets in {@code [from, until)}. */
     long[] between(long from, long until) {
-        return Arrays.copyOfRange(offsets, countBelow(from), countBelow(Math.max(from, until)));
-    }
-
-    private int countBelow(long offset) {
-        int index = Arrays.binarySearch(offsets, offset);
-        return index >= 0 ? index : -index - 1;
-    }
-
-    /** A flag, then the difference of each offset from the one before, 7 bits in a byte. */
-    byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate(1 + MAX_NUMBER_BYTES * (1 + offsets.length));
-        out.put((byte) (isBeginning ? 1 : 0));
-        Varints.put(out, before + 1);
-        for (int i = 0; i < offsets.length; i++) {
-            Varints.put(out, offsets[i] - (i == 0 ? before : offsets[i - 1]));
-        }
-        return Arrays.copyOf(out.array(), out.position());
-    }
-
-    static OffsetRun decode(byte[] bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        boolean isBeginning = in.get() == 1;
-        long before = Varints.get(in) - 1;
-        long[] offsets = new long[in.remaining()];
+        ByteBuffer in = numbers(bytes);
+        long[] offsets = new long[size];
         int count = 0;
-        for (long offset = before; in.hasRemaining(); count++) {
+        for (long offset = Varints.get(in) - 1; in.hasRemaining(); ) {
             offset += Varints.get(in);
-            offsets[count] = offset;
+            if (offset >= from && offset < until) {
+                offsets[count++] = offset;
+            }
         }
-        return new OffsetRun(before, isBeginning, Arrays.copyOf(offsets, count));
+        return Arrays.copyOf(offsets, count);
+    }
+
+    /** The result must not be changed. */
+    byte[] encode() {
+        return bytes;
+    }
+
+    /** @param bytes not copied */
+    static OffsetRun decode(byte[] bytes) {
+        ByteBuffer in = numbers(bytes);
+        long last = Varints.get(in) - 1;
+        int size = 0;
+        for (; in.hasRemaining(); size++) {
+            last += Varints.get(in);
+        }
+        return new OffsetRun(bytes, size, last);
+    }
+
+    private static ByteBuffer numbers(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).position(1);
     }
 }

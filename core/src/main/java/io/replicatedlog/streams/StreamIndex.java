@@ -38,6 +38,9 @@ final class StreamIndex {
     /** An index without streams is saved after this many bytes of records, so that a restart reads no more again. */
     private static final long SAVE_BYTES = 256L << 20;
 
+    /** The heap for the unsaved values of a long build. */
+    static final long BUILD_HEAP_BYTES = 48L << 20;
+
     private static final int SWEEP_STEP_VALUES = 2_000;
 
     /** The longest pause before an index that is damaged again and again is built once more. */
@@ -69,6 +72,12 @@ final class StreamIndex {
 
     /** Guarded by {@link #changing}. */
     private long unsavedBytes;
+
+    /**
+     * True from a lag for which no request waits, until the index has caught up. Meanwhile it is saved as rarely as the heap allows, because
+     * after a save each stream costs another read and another write of the store. Guarded by {@link #changing}.
+     */
+    private boolean isLongBuild;
 
     /** The failure of the last attempt to save; {@code null} after a success. Guarded by {@link #changing}. */
     private StorageException unwritable;
@@ -145,13 +154,16 @@ final class StreamIndex {
             // The committed end is lower than before if the log was replaced.
             Records page = LogPages.next(log, announced, Math.min(asked, committedEnd.getAsLong()));
             if (page.end() > state.end()) {
+                isLongBuild |= asked - page.first() > limits.maxLagEntries();
                 makeRoom();
                 state = runs.add(page.from(state.end()), state);
                 unsavedBytes += page.sizeInBytes();
             }
             announced = page.end();
             announce(page);
-            return !page.isEmpty() && page.end() < asked;
+            boolean hasMore = !page.isEmpty() && page.end() < asked;
+            isLongBuild &= hasMore;
+            return hasMore;
         } catch (TrimmedException e) {
             return true; // the next step follows the log
         } catch (DamagedStoreException e) {
@@ -171,7 +183,8 @@ final class StreamIndex {
     }
 
     private void makeRoom() {
-        if (store.unsaved() >= (unwritable == null ? limits.bufferedValues() : limits.maxUnsavedValues())) {
+        int most = unwritable == null && !isLongBuild ? limits.bufferedValues() : limits.maxUnsavedValues();
+        if (store.unsaved() >= most || store.unsavedHeapBytes() >= BUILD_HEAP_BYTES) {
             trySave();
         }
         if (store.unsaved() >= limits.maxUnsavedValues()) {
@@ -264,9 +277,8 @@ final class StreamIndex {
     void save() {
         changing.lock();
         try {
-            if (state().filter(now -> unsavedBytes >= (now.streams() > 0 ? 1 : SAVE_BYTES))
-                    .isPresent()) {
-                trySave();
+            if (!isLongBuild || store.unsaved() < limits.bufferedValues()) {
+                saveChanges();
             }
         } catch (DamagedStoreException e) {
             damaged(e);
@@ -275,11 +287,11 @@ final class StreamIndex {
         }
     }
 
-    /** As {@link #save}, and makes the store durable. */
+    /** As {@link #save}, also during a long build, and makes the store durable. */
     void force() {
         changing.lock();
         try {
-            save();
+            saveChanges();
             if (unwritable == null && !isDamaged) {
                 store.force();
             }
@@ -287,6 +299,13 @@ final class StreamIndex {
             damaged(e);
         } finally {
             changing.unlock();
+        }
+    }
+
+    private void saveChanges() {
+        if (state().filter(now -> unsavedBytes >= (now.streams() > 0 ? 1 : SAVE_BYTES))
+                .isPresent()) {
+            trySave();
         }
     }
 

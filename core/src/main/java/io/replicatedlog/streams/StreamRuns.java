@@ -48,7 +48,6 @@ record StreamRuns(BufferedStore store, int runOffsets) {
 
     /** Adds the entries that follow the end of the index, and returns its new state. */
     IndexState add(Records page, IndexState state) {
-        Map<String, OffsetRun> heads = new HashMap<>();
         Map<String, byte[]> values = new HashMap<>();
         Map<String, Long> erased = new HashMap<>();
         int created = 0;
@@ -64,20 +63,21 @@ record StreamRuns(BufferedStore store, int runOffsets) {
                         .ifPresent(erasure -> erased.merge(erasure.streams(), erasure.before(), Math::max));
             }
             long previous = page.previousAt(offset);
-            OffsetRun head = heads.containsKey(name) ? heads.get(name) : head(name);
+            String key = HEADS + name;
+            byte[] value = values.computeIfAbsent(key, store::get);
+            OffsetRun head = value == null ? null : OffsetRun.decode(value);
             if (head == null) {
                 created++;
                 boolean isFirst = previous == NO_PREVIOUS || previous == UNKNOWN_PREVIOUS && state.knownFrom() == 0;
-                head = new OffsetRun(Math.max(-1, previous), isFirst, offset);
+                head = OffsetRun.of(Math.max(-1, previous), isFirst, offset);
             } else if (previous == NO_PREVIOUS || head.size() == runOffsets) {
                 values.put(olderKey(name, head.last()), head.encode());
-                head = new OffsetRun(head.last(), previous == NO_PREVIOUS, offset);
+                head = OffsetRun.of(head.last(), previous == NO_PREVIOUS, offset);
             } else {
                 head = head.with(offset);
             }
-            heads.put(name, head);
+            values.put(key, head.encode());
         }
-        heads.forEach((name, head) -> values.put(HEADS + name, head.encode()));
         erased.forEach((streams, before) -> values.put(
                 ERASED + streams,
                 ByteBuffer.allocate(Long.BYTES)
@@ -177,6 +177,13 @@ record StreamRuns(BufferedStore store, int runOffsets) {
         return found;
     }
 
+    /** The first names with a prefix. Until a sweep, they include streams whose entries are all trimmed. */
+    List<String> names(String prefix, int most) {
+        return store.scan(HEADS + prefix, HEADS + prefix + HIGHEST, most).keySet().stream()
+                .map(key -> key.substring(HEADS.length()))
+                .toList();
+    }
+
     private OffsetRun head(String name) {
         byte[] value = store.get(HEADS + name);
         return value == null ? null : OffsetRun.decode(value);
@@ -184,7 +191,7 @@ record StreamRuns(BufferedStore store, int runOffsets) {
 
     /** The next runs with offsets from {@code from} on: at most {@code most} older ones, or else the head. */
     private List<OffsetRun> runs(String name, OffsetRun head, long from, int most) {
-        List<OffsetRun> older = head.lastBelow(head.first()) < from
+        List<OffsetRun> older = head.before() < from
                 ? List.of()
                 : store.scan(olderKey(name, from), olderKey(name, head.first()), most).values().stream()
                         .map(OffsetRun::decode)

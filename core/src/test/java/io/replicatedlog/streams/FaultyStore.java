@@ -52,6 +52,10 @@ public final class FaultyStore implements SortedStore {
         isFull = full;
     }
 
+    int writes() {
+        return writes.size();
+    }
+
     int size() {
         return values.size();
     }

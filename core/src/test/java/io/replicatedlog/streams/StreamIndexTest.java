@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -251,6 +252,57 @@ class StreamIndexTest {
         node.time.advance(1_000);
         node.check();
         assertThat(node.index.isFailing()).isFalse();
+    }
+
+    @Test
+    void shouldSaveALongBuildAtItsEndUnlessItIsForced() {
+        StreamIndex index = longBuild(5, 4_000, i -> "s" + i % 50);
+        index.extend(node.committed);
+        index.save();
+        index.extend(node.committed);
+        assertThat(node.store.writes()).isZero();
+
+        index.force();
+        assertThat(node.store.writes()).isOne();
+
+        assertThat(index.extend(node.committed)).isTrue();
+        assertThat(index.extend(node.committed)).isFalse();
+        assertThat(node.store.writes()).isOne();
+        index.save();
+        assertThat(node.store.writes()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldLimitTheValuesOfALongBuild() {
+        StreamIndex index = longBuild(5, 3_000, i -> "s" + i);
+
+        index.extend(node.committed);
+        index.extend(node.committed);
+
+        assertThat(node.store.size()).isGreaterThan(LIMITS.maxUnsavedValues());
+    }
+
+    @Test
+    void shouldLimitTheHeapOfALongBuild() {
+        String start = "s".repeat(4_000);
+        int count = (int) (StreamIndex.BUILD_HEAP_BYTES / start.length());
+        StreamIndex index = longBuild(1_000, count, i -> start + i);
+
+        for (boolean hasMore = true; hasMore; ) {
+            hasMore = index.extend(node.committed);
+        }
+
+        assertThat(node.store.writes()).isOne();
+    }
+
+    private StreamIndex longBuild(int bufferedValues, int entries, IntFunction<String> nameAt) {
+        IndexLimits small = new IndexLimits(128, bufferedValues, 1_000, 1, 0);
+        Log log = new InMemoryLog(1 << 30);
+        IntStream.range(0, entries)
+                .forEach(i -> log.append(1, 0, RecordFormat.label("", nameAt.apply(i)), List.of(new byte[1])));
+        node.committed = log.end();
+        return new StreamIndex(
+                log, log::end, () -> Optional.of(node.id), node.store, small, node.time, (name, at) -> {});
     }
 
     @Test
