@@ -101,10 +101,14 @@ record NamedStream(
     /** The number of records from one entry of the stream on that are worth a single read. */
     private static int span(long[] offsets, int first) {
         int last = first;
-        while (last + 1 < offsets.length && last - first < NEAR && offsets[last + 1] - offsets[last] <= NEAR) {
+        while (last + 1 < offsets.length && last - first < NEAR && isNear(offsets[last], offsets[last + 1])) {
             last++;
         }
         return (int) (offsets[last] - offsets[first] + 1);
+    }
+
+    static boolean isNear(long offset, long next) {
+        return next - offset <= NEAR;
     }
 
     @Override

@@ -201,6 +201,11 @@ public final class NamedStreams {
         return source.shown();
     }
 
+    /** As {@link PrefixOffsets#of}. */
+    Optional<PrefixOffsets> offsetsWithPrefix(String prefix, int mostStreams) {
+        return PrefixOffsets.of(index, prefix, mostStreams);
+    }
+
     /** The first part of {@code [from, until)} that may have kept entries with a prefix; empty and at the end if there is none. */
     public Span firstWithPrefix(String prefix, long from, long until) {
         return summaries

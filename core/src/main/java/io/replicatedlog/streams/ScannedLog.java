@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The committed entries that have a prefix, or match a filter, or both. Examines the parts of the log that its summaries do not rule out.
+ * If these turn out to consist mostly of other streams, a page forwards asks the index for the entries of its prefix.
  *
  * @param prefix of the names of streams; empty for all entries, also those without a stream
  * @param showsErasures whether erasures pass the filter; only without a prefix
@@ -25,6 +26,12 @@ import java.util.concurrent.CompletableFuture;
 record ScannedLog(
         Optional<String> prefix, EntryFilter filter, NamedStreams streams, boolean showsErased, boolean showsErasures)
         implements EntrySource {
+
+    /** Scanning this many bytes takes about as long as finding one entry through the index, and reading it. */
+    static final int INDEXED_ENTRY_BYTES = 16 << 10;
+
+    /** Opening the index takes about as long as finding this many entries. */
+    static final int INDEX_START_ENTRIES = 16;
 
     @Override
     public Page page(long from, int most, long enoughBytes) {
@@ -36,7 +43,15 @@ record ScannedLog(
         long next = from;
         boolean lacksErased = false;
         boolean isFull = false;
+        boolean mayUseIndex = prefix.isPresent();
+        long ours = 0;
+        long otherBytes = 0;
         for (long examined = 0; next < end && !isFull && examined < LogPages.MAX_EXAMINED_BYTES; ) {
+            if (mayUseIndex && otherBytes > (INDEX_START_ENTRIES + ours) * INDEXED_ENTRY_BYTES) {
+                mayUseIndex = false;
+                // Each stream costs a look-up, which must not outweigh what the remaining entries save.
+                skips.useIndex(prefix.get(), Math.min(most - entries.size(), LogPages.PAGE_ENTRIES));
+            }
             Span span = skips.first(next, lacksErased);
             LogPages.requireKept(shown().log(), next);
             next = span.from();
@@ -46,8 +61,10 @@ record ScannedLog(
             }
             for (; next < records.end() && !isFull; next++) {
                 if (prefix.isPresent() && !isOurs(records.streamAt(next))) {
+                    otherBytes += records.sizeAt(next);
                     continue;
                 }
+                ours++;
                 if (!showsErased && records.isErasedAt(next)) {
                     lacksErased = true;
                 } else if (filter.matches(records, next)
@@ -57,7 +74,7 @@ record ScannedLog(
                     isFull = entries.size() >= most || bytes >= enoughBytes;
                 }
             }
-            examined += records.sizeInBytes();
+            examined += Math.max(LogPages.LOOKUP_BYTES, records.sizeInBytes());
         }
         return new Page(entries, next, bytes, lacksErased || skips.hasSkippedErased(from, next));
     }

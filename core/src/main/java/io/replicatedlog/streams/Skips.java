@@ -32,6 +32,9 @@ final class Skips {
 
     private boolean hasSkipped;
 
+    /** Empty unless the page {@linkplain #useIndex uses the index}. */
+    private Optional<PrefixOffsets> indexed = Optional.empty();
+
     /** @param ours empty for all entries */
     Skips(NamedStreams streams, Optional<StreamPattern> ours, EntryFilter filter, boolean showsErasures, Span range) {
         this.streams = streams;
@@ -48,11 +51,25 @@ final class Skips {
                 values.isAny() ? matches : streams.summaries().candidates(query.or(Terms.ofErased(prefix)), range);
     }
 
+    /** From now on, {@link #first} also skips the entries of other streams inside a block, unless the prefix has more streams. */
+    void useIndex(String prefix, int mostStreams) {
+        indexed = streams.offsetsWithPrefix(prefix, mostStreams);
+    }
+
     /** As {@link Candidates#first}. */
     Span first(long from, boolean hasMetErased) {
-        Span span = (hasMetErased ? matches : matchesAndErased).first(from);
-        hasSkipped |= span.from() > from;
-        return span;
+        for (long next = from; ; ) {
+            Span span = (hasMetErased ? matches : matchesAndErased).first(next);
+            hasSkipped |= span.from() > next;
+            if (span.isEmpty() || indexed.isEmpty()) {
+                return span;
+            }
+            Span exact = indexed.get().first(span.from());
+            if (exact.from() < span.until()) {
+                return new Span(exact.from(), Math.min(exact.until(), span.until()));
+            }
+            next = exact.from();
+        }
     }
 
     /** As {@link Candidates#last}. */
