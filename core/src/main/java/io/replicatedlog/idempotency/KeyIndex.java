@@ -6,12 +6,12 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
-import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.streams.DamagedStoreException;
 import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.RetryPause;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -149,22 +149,22 @@ final class KeyIndex {
         }
     }
 
-    /** Checks the index against the log, and reads one page of entries below an offset; returns whether more are missing. */
+    /** Checks the index against the log, and reads some more entries below an offset; returns whether more are missing. */
     boolean extend(long asked) {
         return step(() -> {
             long end = Math.min(asked, wanted());
-            Records page = LogPages.next(log, mark.end(), end);
-            if (page.isEmpty()) {
+            List<Records> pages = AppendEnds.next(log, mark.end(), end);
+            if (pages.isEmpty()) {
                 return false;
             }
             if (unsaved.size() >= limits.mostUnsaved() && !tryToWrite(this::save)) {
                 throw unwritable;
             }
-            learn(page);
+            pages.forEach(this::learn);
             if (unsaved.size() >= limits.inMemory() || unsavedBytes >= SAVE_BYTES) {
                 tryToWrite(this::save);
             }
-            return page.end() < end;
+            return pages.getLast().end() < end;
         });
     }
 
@@ -206,13 +206,14 @@ final class KeyIndex {
 
     private void learn(Records page) {
         for (long offset = page.first(); offset < page.end(); offset++) {
-            Entry entry = page.headerAt(offset);
-            if (!entry.key().isEmpty() && !entry.isContinued()) {
-                long hash = Entry.keyHash(entry.key());
+            String key = page.isContinuedAt(offset) ? "" : page.headerAt(offset).key();
+            if (!key.isEmpty()) {
+                long hash = Entry.keyHash(key);
                 unsaved.put(hash, new KeyUse(hash, offset));
             }
         }
-        unsavedBytes += page.sizeInBytes();
+        unsavedBytes +=
+                page.sizeInBytes() * (page.end() - mark.end()) / page.count(); // with the entries that were skipped
         mark = new Mark(mark.logId(), page.end(), page.epochAt(page.end() - 1), mark.start());
     }
 

@@ -219,6 +219,16 @@ public final class Records implements Iterable<Entry> {
         return messageSizeAt(offset) == 0 && kindAt(offset) == Entry.Kind.ERASED;
     }
 
+    /** As {@link Entry#isContinued}, for the entry at {@code offset}, which must be in this sequence. */
+    public boolean isContinuedAt(long offset) {
+        return RecordFormat.isContinued(RecordFormat.group(bytes, position(offset)));
+    }
+
+    /** The number of entries of the same append before the one at {@code offset}, which must be in this sequence. */
+    public int indexAt(long offset) {
+        return RecordFormat.index(RecordFormat.group(bytes, position(offset)));
+    }
+
     /** As {@link Entry#previous}, for the entry at {@code offset}, which must be in this sequence. */
     public long previousAt(long offset) {
         return RecordFormat.previous(bytes, position(offset));
