@@ -65,6 +65,7 @@ import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.summaries.SectionFiles;
 import io.replicatedlog.summaries.Summarizer;
 import io.replicatedlog.summaries.SummaryLimits;
+import io.replicatedlog.summaries.SummaryPace;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
@@ -96,11 +97,6 @@ import java.util.stream.Stream;
  */
 public final class ReplicatedLogNode {
 
-    /** The share of one processor for building summaries. */
-    private static final int SUMMARY_PERCENT = 3;
-
-    private static final int SUMMARY_PERCENT_IF_IDLE = 70;
-
     private final Storage storage;
     private final MeasuredAges ages;
     private final AgeExchange ageExchange;
@@ -112,7 +108,7 @@ public final class ReplicatedLogNode {
     private final NamedStreams streams;
     private final ErasureRequests erasures;
     private final Optional<Summarizer> summarizer;
-    private final BooleanSupplier hasIdleProcessor;
+    private final SummaryPace summaryPace;
     private final Eraser eraser;
     private final TrimRequests trims;
     private final Heartbeats heartbeats;
@@ -384,7 +380,9 @@ public final class ReplicatedLogNode {
                         new SectionFiles(disk, 2 * config.storage().reserveBytes()),
                         stores.summaryLimits(),
                         runtime.clock()));
-        hasIdleProcessor = stores::hasIdleProcessor;
+        // The index comes first, because the node needs it to be ready.
+        summaryPace = new SummaryPace(
+                runtime.keysMs(), log::end, () -> !streams.isIndexBuilding() && stores.hasIdleProcessor());
         eraser = new Eraser(
                 shown, streams, summarizer, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
 
@@ -623,7 +621,7 @@ public final class ReplicatedLogNode {
                 runtime.keysMs(),
                 () -> { // one task, because both change the summaries
                     try {
-                        summarizer.ifPresent(its -> its.extend(this::summaryWorkMs));
+                        summarizer.ifPresent(its -> its.extend(summaryPace::workMs));
                     } finally {
                         eraser.run();
                     }
@@ -639,12 +637,6 @@ public final class ReplicatedLogNode {
     private void measureAges() {
         ages.observe();
         ageExchange.run();
-    }
-
-    /** Summaries only make searches quicker, so they yield to clients, and to the index that a node needs to be ready. */
-    private long summaryWorkMs() {
-        boolean isIdle = !streams.isIndexBuilding() && hasIdleProcessor.getAsBoolean();
-        return Math.max(1, runtime.keysMs() * (isIdle ? SUMMARY_PERCENT_IF_IDLE : SUMMARY_PERCENT) / 100);
     }
 
     /** Repeats a task that may take longer than its period. Its runs do not overlap. */
