@@ -46,13 +46,16 @@
 
     <!-- The platform. The runtime is the one place to change when a release with security fixes can be had. -->
     <liberty.version>26.0.0.5</liberty.version>
+    <!-- The server provides these APIs at run time, so their versions follow liberty.version. -->
     <jakartaee.version>11.0.0</jakartaee.version>
     <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
     <microprofile.version>7.1</microprofile.version>
     <reactive-messaging.version>3.0.1</reactive-messaging.version>
     <reactive-streams-operators.version>3.0.1</reactive-streams-operators.version>
+
+    <!-- Libraries -->
     <rocksdb.version>11.14.0</rocksdb.version>
-    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-io.version>2.22.0</commons-io.version>
     <httpcore5.version>5.5.1</httpcore5.version>
@@ -60,6 +63,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.1</jackson.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
+    <!-- The starter serves Spring Boot 3 and 4, so it is compiled against the latest 3, with its Spring 6. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <spring-6.version>6.2.19</spring-6.version>
@@ -90,7 +94,7 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC -Dsun.net.httpserver.nodelay=true</argLine>
     <!-- Benchmarks need the optimizing compiler. -->
     <integration.options/>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <testng-engine.version>1.1.1</testng-engine.version>
@@ -101,11 +105,12 @@
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian-liberty.version>2.1.3</arquillian-liberty.version>
     <microshed.version>0.9.2</microshed.version>
+    <!-- 2.0.1.Final does not resolve, because its parent POM is missing. -->
     <shrinkwrap.version>1.2.6</shrinkwrap.version>
     <jimfs.version>1.3.2</jimfs.version>
     <parsson.version>1.1.9</parsson.version>
     <jackson-3.version>3.3.1</jackson-3.version>
-    <yasson.version>3.0.5</yasson.version>
+    <yasson.version>3.0.7</yasson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <lincheck.version>3.7</lincheck.version>
@@ -115,6 +120,7 @@
     <build-helper-maven-plugin.version>3.9.1</build-helper-maven-plugin.version>
     <cyclonedx-core.version>13.5.0</cyclonedx-core.version>
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
+    <!-- 3.12.4 does not resolve, because its parent POM is missing. -->
     <liberty-maven-plugin.version>3.12.0</liberty-maven-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
@@ -126,6 +132,7 @@
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
+    <!-- 3.29.0 does not resolve, because pmd-java 7.31.0 is missing. -->
     <maven-pmd-plugin.version>3.28.0</maven-pmd-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-source-plugin.version>3.5.0</maven-source-plugin.version>

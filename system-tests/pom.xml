@@ -60,7 +60,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
@@ -212,6 +212,7 @@
     <profile>
       <id>peers</id>
       <properties>
+        <!-- 2.27.0 does not resolve, because bcprov-lts8on 2.73.13 is missing. -->
         <jnats.version>2.26.4</jnats.version>
         <kafka.version>4.4.0</kafka.version>
       </properties>

@@ -20,6 +20,8 @@
     <source.folder>src</source.folder>
     <module.name>replicated.log.junit</module.name>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- The extension serves JUnit 5 and 6. It is compiled against 5, and the system tests use it with 6. -->
+    <junit.version>5.14.5</junit.version>
   </properties>
 
   <dependencies>

@@ -57,7 +57,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.5</version>
+      <version>6.1.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -69,7 +69,7 @@
     <dependency>
       <groupId>org.eclipse.yasson</groupId>
       <artifactId>yasson</artifactId>
-      <version>3.0.5</version>
+      <version>3.0.7</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
