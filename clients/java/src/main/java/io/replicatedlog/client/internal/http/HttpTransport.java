@@ -2,6 +2,8 @@ package io.replicatedlog.client.internal.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.client.internal.threads.ClientThreads;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,6 +16,7 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -86,7 +89,8 @@ public final class HttpTransport implements Transport {
         exchange.send(node, request, EVENTS, info -> {
             logId.accept(logId(info));
             return isStream(info)
-                    ? BodySubscribers.fromSubscriber(events, all -> exchange.complete(info, ""))
+                    ? BodySubscribers.mapping(
+                            new EventBody(events, new CompletableFuture<>()), none -> exchange.complete(info, ""))
                     : exchange.text(info);
         });
         return exchange;
@@ -170,14 +174,46 @@ public final class HttpTransport implements Transport {
         }
     }
 
+    /** As {@link BodySubscribers#fromSubscriber}, which would end the body in the common pool. */
+    private record EventBody(Flow.Subscriber<List<ByteBuffer>> events, CompletableFuture<Void> ended)
+            implements BodySubscriber<Void> {
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            events.onSubscribe(subscription);
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> part) {
+            events.onNext(part);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            events.onError(failure);
+            ended.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            events.onComplete();
+            ended.complete(null);
+        }
+
+        @Override
+        public CompletionStage<Void> getBody() {
+            return ended;
+        }
+    }
+
     /**
-     * A request and its answer. The thread that has read the answer completes this future. The JDK completes its own
-     * future on the common pool, where a task of any other code in the process may block. So this class completes that future first.
+     * A request and its response. A virtual thread waits in {@link HttpClient#send}, because {@code sendAsync} reports in the common pool,
+     * where a task of any other code in the process may block. The thread that has read the response completes this future.
      */
     private final class Exchange extends CompletableFuture<Reply> {
 
-        /** The future of the JDK's HTTP client; this object until the request is sent. */
-        private volatile CompletableFuture<?> sent = this;
+        /** An interrupt ends the request; {@code null} if none was started. */
+        private volatile Thread sender;
 
         /** Set before the request is sent. */
         private volatile BearerToken bearer;
@@ -206,21 +242,20 @@ public final class HttpTransport implements Transport {
                 completeExceptionally(unsent);
                 return;
             }
-            CompletableFuture<?> http;
             try {
-                http = http().sendAsync(httpRequest, body);
-            } catch (RuntimeException | Error e) { // the system may have no free thread
+                sender = ClientThreads.startVirtual(() -> exchange(httpRequest, body));
+            } catch (RuntimeException | Error e) { // the heap may be full
                 completeExceptionally(e);
-                return;
             }
-            sent = http;
-            http.whenComplete((reply, failure) -> {
-                if (failure != null) {
-                    completeExceptionally(failure);
-                }
-            });
-            if (isCancelled()) {
-                http.cancel(true);
+        }
+
+        private void exchange(HttpRequest request, BodyHandler<Void> body) {
+            try {
+                http().send(request, body);
+            } catch (IOException e) {
+                completeExceptionally(Objects.requireNonNullElse(e.getCause(), e)); // the JDK wraps each failure
+            } catch (InterruptedException | RuntimeException | Error e) {
+                completeExceptionally(e);
             }
         }
 
@@ -234,9 +269,6 @@ public final class HttpTransport implements Transport {
                     .filter(value -> value.matches("[0-9]{1,6}"))
                     .map(Long::parseLong)
                     .orElse(0L);
-            if (sent != this) {
-                sent.complete(null);
-            }
             complete(new Reply(
                     info.statusCode(),
                     1_000 * retryAfterS,
@@ -249,8 +281,8 @@ public final class HttpTransport implements Transport {
         @Override
         public boolean cancel(boolean mayInterrupt) {
             boolean isCancelled = super.cancel(mayInterrupt);
-            if (sent != this) {
-                sent.cancel(mayInterrupt);
+            if (isCancelled && sender != null) {
+                sender.interrupt();
             }
             return isCancelled;
         }

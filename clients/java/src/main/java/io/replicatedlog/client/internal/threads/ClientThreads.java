@@ -24,6 +24,17 @@ public final class ClientThreads implements Executor {
         return thread;
     }
 
+    /** Starts a task that does little but wait, on a virtual thread that inherits nothing from the caller. */
+    public static Thread startVirtual(Runnable task) {
+        Thread thread = Thread.ofVirtual()
+                .name("replicated-log-request")
+                .inheritInheritableThreadLocals(false)
+                .unstarted(task);
+        thread.setContextClassLoader(ClientThreads.class.getClassLoader());
+        thread.start();
+        return thread;
+    }
+
     /** Stops idle threads at once, and the other threads when they become idle. */
     public void close() {
         threads.shutdown();
