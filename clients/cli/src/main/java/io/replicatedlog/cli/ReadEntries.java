@@ -290,12 +290,16 @@ final class ReadEntries implements Callable<Integer> {
     }
 
     private void handle(FeedEvent event, EntryOutput output) {
-        if (event instanceof FeedEvent.Entry entry) {
-            isAtStart = false;
-            write(entry, output);
-        } else if (event instanceof FeedEvent.Trimmed && !isAtStart) {
-            throw new CommandFailure(
-                    "Entries were trimmed before they were read; continue with --from " + event.bookmark());
+        switch (event) {
+            case FeedEvent.Entry entry -> {
+                isAtStart = false;
+                write(entry, output);
+            }
+            case FeedEvent.Trimmed _
+            when !isAtStart ->
+                throw new CommandFailure(
+                        "Entries were trimmed before they were read; continue with --from " + event.bookmark());
+            case FeedEvent.Trimmed _, FeedEvent.Progress _ -> {}
         }
     }
 

@@ -225,24 +225,20 @@ public class Events<E> {
         AtomicBoolean hasPlace = new AtomicBoolean(from.offset() >= 0);
         Feed feed = log.feed(streams); // without the deadline of these events
         return (rejectsGaps(streams) ? feed.withErased() : feed).follow(from, event -> {
-            if (hasPlace.getAndSet(true) && event instanceof FeedEvent.Trimmed) {
-                long start = event.bookmark().offset();
-                throw new RefusedException(new ProblemDocument(
-                        0,
-                        "trimmed",
-                        "Events below offset " + start + " were trimmed before they were read",
-                        true,
-                        start,
-                        -1,
-                        ""));
-            }
-            if (event instanceof FeedEvent.Trimmed && rejectsGaps(streams)) {
-                throw gap("trimmed", streams, event.bookmark().offset());
-            }
-            if (event instanceof FeedEvent.Entry entry) {
-                typed(entry).ifPresent(handler);
+            boolean hadPlace = hasPlace.getAndSet(true);
+            switch (event) {
+                case FeedEvent.Entry entry -> typed(entry).ifPresent(handler);
+                case FeedEvent.Trimmed(Bookmark start) when hadPlace -> throw overtakenByTrim(start.offset());
+                case FeedEvent.Trimmed(Bookmark start)
+                when rejectsGaps(streams) -> throw gap("trimmed", streams, start.offset());
+                case FeedEvent.Trimmed _, FeedEvent.Progress _ -> {}
             }
         });
+    }
+
+    private static RefusedException overtakenByTrim(long start) {
+        String why = "Events below offset " + start + " were trimmed before they were read";
+        return new RefusedException(new ProblemDocument(0, "trimmed", why, true, start, -1, ""));
     }
 
     /** Starts a consumer in the background, as {@link LogClient#consume} does. An unreadable event fails like one whose handler throws. */
