@@ -2,6 +2,7 @@
 
 import type { AppendQueue } from './appends.js';
 import { type Calls, requireStream } from './calls.js';
+import type { DecisionQueue } from './decision-queue.js';
 import type { Entry } from './entry.js';
 import { ConflictError, ErasedError } from './errors.js';
 import type { Appended, DecideAllOptions } from './options.js';
@@ -34,9 +35,14 @@ export class Decider<T> {
     this.#deadline = calls.deadline(options.timeoutMs);
   }
 
-  async run(decision: DecisionOfAll<T>, queue: AppendQueue): Promise<Appended | undefined> {
+  async run(decision: DecisionOfAll<T>, queue: AppendQueue, decisions: DecisionQueue): Promise<Appended | undefined> {
     const { signal } = this.options;
     await queue.order.turnToSend({ signal, timeoutMs: this.#deadline - now() });
+    return decisions.inTurn([...this.#streams.keys()], this.#deadline, signal, () => this.#decideUntilStored(decision, queue));
+  }
+
+  async #decideUntilStored(decision: DecisionOfAll<T>, queue: AppendQueue): Promise<Appended | undefined> {
+    const { signal } = this.options;
     for (let conflicts = 1; ; conflicts++) {
       const end = await this.#read();
       const decided = (await decision(Object.fromEntries([...this.#streams].map(([stream, { entries }]) => [stream, [...entries]])))) ?? {};

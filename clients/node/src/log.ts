@@ -2,6 +2,7 @@ import { AppendQueue } from './appends.js';
 import { Calls, PAGE_ENTRIES, POLL_MS, requireStream, selected, type Page, type Query } from './calls.js';
 import { Consumer } from './consumer.js';
 import { Decider, type DecisionOfAll } from './decision.js';
+import { DecisionQueue } from './decision-queue.js';
 import type { Delivery, Entry } from './entry.js';
 import { HopelessError, RefusedError, TrimmedError, UnavailableError } from './errors.js';
 import * as known from './known-options.js';
@@ -36,6 +37,7 @@ export function optionsFromEnv(): LogOptions {
 export class Log {
   readonly #calls: Calls;
   readonly #queue: AppendQueue;
+  readonly #decisions = new DecisionQueue();
   readonly #consumers = new Map<Consumer, Promise<void>>();
 
   constructor(urls: string | string[], options: LogOptions = {}) {
@@ -158,7 +160,7 @@ export class Log {
   /** As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `appendAll`. */
   async decideAll<T = unknown>(streams: readonly string[], decision: DecisionOfAll<T>, options: DecideAllOptions = {}): Promise<Appended | undefined> {
     known.check(options, known.DECIDE);
-    return new Decider<T>(this.#calls, streams, options).run(decision, this.#queue);
+    return new Decider<T>(this.#calls, streams, options).run(decision, this.#queue, this.#decisions);
   }
 
   /** Erases the messages of one stream. This cannot be undone. */

@@ -240,10 +240,48 @@ test('reads by time', async () => {
 });
 
 test('decisions happen one after another', async () => {
-  await Promise.all(Array.from({ length: 8 }, () => log.decide('a', (entries) => [entries.length])));
+  const numbers = Array.from({ length: 50 }, (_, i) => i);
+  let rounds = 0;
+  const count = ({ a }) => (rounds++, { a: [a.length] });
 
-  assert.deepEqual(await data(log.read('a')), [0, 1, 2, 3, 4, 5, 6, 7]);
-  await assert.rejects(log.append('a', 8, { expect: { a: 7 } }), ConflictError);
+  await Promise.all(numbers.map((i) => log.decideAll(i % 2 ? ['a', 'b'] : ['b', 'a'], count)));
+
+  assert.deepEqual(await data(log.read('a')), numbers);
+  assert.ok(rounds < 75, `${rounds} rounds`); // a turn may lapse on a busy machine
+  await assert.rejects(log.append('a', 50, { expect: { a: 49 } }), ConflictError);
+});
+
+test('a decision that hangs holds up only its stream, and only until its turn lapses', async () => {
+  const [hang, abort] = [Promise.withResolvers(), new AbortController()];
+  const hanging = log.decide('a', () => hang.promise);
+  const aborted = log.decide('a', () => ['aborted'], { signal: abort.signal });
+  const late = log.decide('a', () => ['late'], { timeoutMs: 20 });
+  const patient = log.decide('a', () => ['patient']);
+  const other = log.decide('b', () => ['other']);
+  abort.abort(new Error('enough'));
+
+  await Promise.all([assert.rejects(aborted, /enough/), assert.rejects(late, /earlier decisions/), patient, other]);
+
+  assert.deepEqual(await data(log.read()), ['other', 'patient']);
+  hang.resolve([]);
+  await hanging;
+});
+
+test('subscribers leave connections for other calls', async (context) => {
+  let polls = 0;
+  const url = await stranger(context, (request, response) => {
+    if (request.url.includes('waitMs')) polls++;
+    else response.end('{"entries":[],"next":0,"start":0,"committed":0}');
+  });
+  const [client, abort] = [new Log(url), new AbortController()];
+  const subscribers = Array.from({ length: 9 }, () => data(client.follow('a', { signal: abort.signal })));
+  await until(() => polls >= subscribers.length);
+
+  assert.deepEqual(await data(client.read('a')), []);
+
+  assert.equal(polls, subscribers.length); // none has given up its connection
+  abort.abort();
+  await Promise.all(subscribers);
 });
 
 test('a follower ends at an abort', async () => {

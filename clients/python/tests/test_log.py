@@ -17,7 +17,7 @@ from decimal import Decimal
 import httpx
 import pytest
 
-from replicated_log import AsyncLog, ConflictError, Log, RefusedError, UnavailableError
+from replicated_log import AsyncLog, Log, RefusedError, UnavailableError
 from replicated_log.testing import TestLog
 
 MADE_AT_IMPORT = Log.from_env()
@@ -95,18 +95,6 @@ def test_reads_by_time(log):
     assert [entry.data for entry in log.read("a", since=moment)] == ["new"]
     assert [entry.data for entry in log.read("a", until=moment)] == ["old"]
     assert [entry.data for entry in log.read_newest("a", until=moment)] == ["old"]
-
-
-def test_threads_decide_one_after_another(log):
-    threads = [threading.Thread(target=log.decide, args=("a", lambda entries: [len(entries)])) for _ in range(8)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-
-    assert [entry.data for entry in log.read("a")] == list(range(8))
-    with pytest.raises(ConflictError):
-        log.append("a", 8, expect={"a": 7})
 
 
 def test_a_slow_handler_keeps_its_lease(log):

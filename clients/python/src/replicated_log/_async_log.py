@@ -2,7 +2,6 @@
 
 import asyncio
 import os
-import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
@@ -271,7 +270,7 @@ class AsyncLog:
 
     async def _decide(self, ticket: Ticket, decision: Decision, steps: Steps[T], timeout: float | None) -> T:
         decision.deadline = self._calls.deadline(timeout)
-        return await self._here().in_turn(ticket, steps, timeout=decision.deadline - time.monotonic())
+        return await self._here().decide(ticket, decision, steps)
 
     async def _erase(self, ticket: Ticket, steps: Steps[Erased]) -> Erased:
         self._calls.nodes.require_open()

@@ -23,6 +23,7 @@ class Decision:
         self._accept_erased = accept_erased
         self.deadline = calls.deadline(timeout)
         self._entries: dict[str, list[Entry]] = {require_stream(stream): [] for stream in streams}
+        self.streams = list(self._entries)
         self._next = {stream: start.get(stream, 0) for stream in streams}  # from 0, a node refuses a trimmed stream
         self._witness = Witness()
 

@@ -5,13 +5,16 @@ import heapq
 import inspect
 import itertools
 import time
-from collections.abc import AsyncGenerator, Callable
+from collections.abc import AsyncGenerator, Awaitable, Callable
+from contextlib import suppress
 from typing import Any, NamedTuple, cast
 
 import httpx
 
 from . import _settings
 from ._appends import NOT_SENT, AppendQueue, Pending
+from ._decision_queue import DecisionQueue
+from ._decisions import Decision
 from ._nodes import LOGGER, Nodes
 from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn
 from ._types import Appended, OutcomeUnknownError, UnavailableError
@@ -40,6 +43,7 @@ class EventLoop:
         self._http = httpx.AsyncHTTPTransport(**options)
         self._turns = asyncio.Semaphore(_settings.READ_CONNECTIONS)
         self._queue = AppendQueue(nodes)
+        self._decisions = DecisionQueue()
         self._sender: asyncio.Task[None] | None = None
         self._has_room = asyncio.Event()
         self._arrived: dict[int, list[tuple[Ticket, Callable[[], object]]]] = {}  # a heap for each caller
@@ -115,9 +119,28 @@ class EventLoop:
             self._admit(Ticket(caller, next(_NUMBERS)))
 
     async def erase(self, ticket: Ticket, steps: Steps[T], patience: float) -> T:
-        return await self.in_turn(ticket, self._queue.erasing(steps, time.monotonic(), patience), is_erasure=True)
+        return await self._in_turn(ticket, self._queue.erasing(steps, time.monotonic(), patience), self.run, is_erasure=True)
 
-    async def in_turn(self, ticket: Ticket, steps: Steps[T], *, is_erasure: bool = False, timeout: float | None = None) -> T:
+    async def decide(self, ticket: Ticket, decision: Decision, steps: Steps[T]) -> T:
+        async def behind_earlier_decisions(steps: Steps[T]) -> T:
+            turn = asyncio.Event()
+            with self._decisions.place(decision.streams, decision.deadline, turn.set) as waits:
+                for seconds in waits:
+                    with suppress(asyncio.TimeoutError):
+                        await asyncio.wait_for(turn.wait(), seconds)
+                return await self.run(steps)
+
+        return await self._in_turn(ticket, steps, behind_earlier_decisions, timeout=decision.deadline - time.monotonic())
+
+    async def _in_turn(
+        self,
+        ticket: Ticket,
+        steps: Steps[T],
+        run: Callable[[Steps[T]], Awaitable[T]],
+        *,
+        is_erasure: bool = False,
+        timeout: float | None = None,
+    ) -> T:
         """Runs the steps once the earlier appends and erasures have their outcomes."""
         order, turn, number = self._queue.order, asyncio.Event(), 0
         steps = self._queue.unless_erasure_fails(steps)
@@ -135,7 +158,7 @@ class EventLoop:
                 await asyncio.wait_for(turn.wait(), timeout)
             except asyncio.TimeoutError:
                 raise UnavailableError(NOT_SENT) from None
-            return await self.run(steps)
+            return await run(steps)
         finally:
             self._admit(ticket)
             order.end(number)

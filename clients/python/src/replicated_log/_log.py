@@ -174,7 +174,8 @@ class Log:
         Returns None if there is nothing to append. The read begins at `start`, such as the offset of a snapshot.
         Raises TrimmedError or ErasedError if entries from there on are lost; `accept_erased` leaves erased ones out instead.
         """
-        return self._here().run(Decision(self._calls, [stream], {stream: start}, accept_erased, timeout).of_one(decision))
+        call = Decision(self._calls, [stream], {stream: start}, accept_erased, timeout)
+        return self._here().decide(call, call.of_one(decision))
 
     def decide_all(
         self,
@@ -186,7 +187,8 @@ class Log:
         timeout: float | None = None,
     ) -> Appended | None:
         """As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `append_all`."""
-        return self._here().run(Decision(self._calls, streams, start or {}, accept_erased, timeout).of_all(decision))
+        call = Decision(self._calls, streams, start or {}, accept_erased, timeout)
+        return self._here().decide(call, call.of_all(decision))
 
     def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Erased:
         """Erases the messages of one stream, or those from before a time. This cannot be undone."""

@@ -29,7 +29,8 @@ def transport(ca_file: str | os.PathLike[str] | None) -> dict[str, Any]:
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     if ca_file is not None:
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    # Each follower holds a connection, so their number has no limit. A node closes an idle one after 75 s.
+    # Reads and appends limit themselves. Each subscriber holds a connection, so with a limit here, they would starve other calls.
+    # A node closes an idle connection after 75 s.
     return {"verify": context, "limits": httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=60)}
 
 

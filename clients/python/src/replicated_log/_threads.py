@@ -11,6 +11,8 @@ import httpx
 
 from . import _settings
 from ._appends import AppendQueue, Pending, append_alone
+from ._decision_queue import DecisionQueue
+from ._decisions import Decision
 from ._lease_thread import LeaseThread
 from ._nodes import Nodes
 from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn, WrongFunctionError
@@ -25,6 +27,7 @@ class Threads:
         self._nodes = nodes
         self._turns = threading.Semaphore(_settings.READ_CONNECTIONS)
         self._queue = AppendQueue(nodes)
+        self._decisions = DecisionQueue()
         self._changed = threading.Condition()  # guards the queue and `_is_sending`
         self._is_sending = False
         self._appending: set[int] = set()  # the threads inside `append` or `erase`
@@ -36,6 +39,13 @@ class Threads:
     def consume(self, steps: Steps[None]) -> None:
         with closing(LeaseThread(self.run)) as lease:
             self.advance(steps, lambda step: _finished(lease.call(step)) if isinstance(step, Call) else self._carry_out(step))
+
+    def decide(self, decision: Decision, steps: Steps[T]) -> T:
+        turn = threading.Event()
+        with self._decisions.place(decision.streams, decision.deadline, turn.set) as waits:
+            for seconds in waits:
+                turn.wait(seconds)
+            return self.run(steps)
 
     def advance(self, steps: Steps[T], carry_out: Callable[[Any], Any] | None = None) -> T | Emit:
         """Carries steps out until they end, or have results for the caller."""
