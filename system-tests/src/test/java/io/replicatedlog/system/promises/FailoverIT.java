@@ -108,7 +108,10 @@ class FailoverIT {
     }
 
     private static HttpRequest linearizable(LibertyNode node) {
-        return node.client().request("/api/v1/entries?level=linearizable").GET().build();
+        return node.client()
+                .request("/api/v1/entries?level=linearizable&order=newest")
+                .GET()
+                .build();
     }
 
     /** Runs once in a build, or as often as {@code -Dfailovers=100} says. */
