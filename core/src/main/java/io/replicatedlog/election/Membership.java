@@ -105,7 +105,7 @@ public final class Membership {
     public Optional<String> exclusion() {
         return members()
                 .filter(members -> members.isNewerThan(Members.NONE))
-                .filter(members -> !members.contains(self) && !members.isLearner(self))
+                .filter(members -> !members.isMemberOrLearner(self))
                 .map(members -> "this node, " + self + ", is not among the members of the log: " + members.list()
                         + ". Add it, stop it, or correct its replicatedlog.advertised-url, by which the others know it."
                         + " Reads return the entries that it has");
@@ -232,7 +232,7 @@ public final class Membership {
      */
     public CompletionStage<Outcome> add(Member node) {
         Members before = present();
-        if (before.contains(node) || before.isLearner(node)) {
+        if (before.isMemberOrLearner(node)) {
             return done(node);
         }
         if (before.receivers(self).size() + 1 >= Members.MOST) {
@@ -243,9 +243,8 @@ public final class Membership {
                 .apply(node)
                 .thenComposeAsync(ping -> parts.peers().apply(node).ping(ping), environment.executor())
                 .handle((report, failure) -> id(node, report, failure));
-        return introduced.thenCompose(id -> change(
-                node,
-                members -> members.contains(node) || members.isLearner(node) ? members : members.learning(node, id)));
+        return introduced.thenCompose(
+                id -> change(node, members -> members.isMemberOrLearner(node) ? members : members.learning(node, id)));
     }
 
     /** The id of a node that can be added; empty if the node did not report it. */
@@ -293,8 +292,7 @@ public final class Membership {
             throw RequestRefusedException.membersUnchanged(
                     "The primary cannot remove itself; transfer leadership first");
         }
-        return change(
-                node, members -> members.contains(node) || members.isLearner(node) ? members.left(node) : members);
+        return change(node, members -> members.isMemberOrLearner(node) ? members.left(node) : members);
     }
 
     private Members present() {

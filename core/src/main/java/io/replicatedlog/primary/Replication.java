@@ -242,7 +242,7 @@ public final class Replication implements SecondaryReplicator.Listener {
 
     private boolean isReceiver(Member member) {
         return log.members()
-                .filter(members -> members.contains(member) || members.isLearner(member))
+                .filter(members -> members.isMemberOrLearner(member))
                 .isPresent();
     }
 

@@ -480,9 +480,7 @@ public final class SecondaryReplicator {
         Epoch current = batch.currentEpoch();
         boolean isOver = refused.reason() == ReplicationRefusedException.Reason.FENCED
                 && refused.epoch() >= current.number()
-                && log.members()
-                        .filter(list -> list.contains(member) || list.isLearner(member))
-                        .isPresent()
+                && log.members().filter(list -> list.isMemberOrLearner(member)).isPresent()
                 && refused.currentEpoch()
                         .map(followed -> followed.logId().equals(current.logId()))
                         .orElse(true);

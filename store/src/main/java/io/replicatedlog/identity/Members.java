@@ -105,6 +105,10 @@ public record Members(Version version, Map<Member, Optional<UUID>> ids, Map<Memb
         return learners.containsKey(member);
     }
 
+    public boolean isMemberOrLearner(Member node) {
+        return contains(node) || isLearner(node);
+    }
+
     /** The nodes to which the primary replicates: all other members, then the learners. */
     public List<Member> receivers(Member primary) {
         return Stream.concat(without(primary).stream(), learners.keySet().stream())
