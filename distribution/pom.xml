@@ -97,6 +97,7 @@
                     <include>commands/**</include>
                     <include>minified/**</include>
                     <include>replicated-log.war</include>
+                    <include>replicated-log.*.aot*</include>
                     <include>replicated-log-client*.jar</include>
                     <include>liberty/wlp/caches.zip</include>
                     <include>liberty/wlp/usr/servers/replicated-log/*.*</include>

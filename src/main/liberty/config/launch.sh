@@ -125,7 +125,6 @@ fi
 # The JDK's own security file wins over -Dsun.net.inetaddr.negative.ttl, and jvm.options cannot name a file beside itself.
 # The server's script expands the variable.
 JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_ARGS-}"
-JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
 
 # A request runs through so much code that the processor often misses its cache of page addresses. Huge pages avoid that.
 # Java would warn if the system has none. On some ARM kernels they have 32 or 512 MiB, which would waste too much memory.
@@ -137,6 +136,32 @@ if grep -qsE '\[(always|madvise)]' $huge_pages/enabled && grep -qsx 2097152 $hug
     *) JVM_ARGS="-XX:+UseTransparentHugePages $JVM_ARGS" ;;
   esac
 fi
+
+# A cached class keeps the path that its jar had in training (JDK-8376576), and the server looks for its files there.
+# So that path is relative to the working directory, and leads through a link.
+link_installation() {
+  [ -z "${SERVER_WORKING_DIR-}" ] && mkdir -p "$node_output" && ln -sfn "$WLP_INSTALL_DIR" "$node_output/wlp" &&
+    [ -L "$node_output/wlp" ] || return
+  # shellcheck disable=SC2034 # for the server's script
+  WLP_INSTALL_DIR_QUOTED=wlp
+}
+
+# The program that starts this server names its jar, beside which a cache may lie.
+node_cache=
+if [ -n "${NODE_JAR-}" ]; then
+  # shellcheck source=src/main/liberty/config/aot-cache.sh
+  . "$SERVER_CONFIG_DIR/aot-cache.sh"
+  node_cache=$(aot_cache "$NODE_JAR" node "$JVM_ARGS")
+  [ -n "$node_cache" ] || [ ! -e "${NODE_JAR%.jar}.node.aot" ] ||
+    echo "The node starts without its AOT cache, which is damaged, is not trusted, or conflicts with an option of Java" >&2
+fi
+# A cache knows which methods are busy. Searching compiler.commands as well would then double the time of a start.
+if [ -n "$node_cache" ] && link_installation; then
+  JVM_ARGS="-XX:AOTCache=\"\$node_cache\" $JVM_ARGS"
+else
+  JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
+fi
+case $JVM_ARGS in *-XX:AOTConfiguration=*) link_installation ;; esac
 
 # Out of memory, OpenJ9 would dump messages and secrets into files that no erasure reaches. HotSpot ignores this variable.
 no_dumps='-Xdump:heap:none -Xdump:java:none -Xdump:snap:none -Xdump:system:none'

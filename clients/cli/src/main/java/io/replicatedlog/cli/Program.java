@@ -58,6 +58,8 @@ final class Program {
             SalvageDirectory.class,
             PrepareReverted.class,
             Audit.class,
+            TrainCaches.class,
+            PrintLauncher.class,
             PrintCompletion.class);
 
     private static final int FAILED = 1;

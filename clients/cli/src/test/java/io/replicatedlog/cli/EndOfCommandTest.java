@@ -477,11 +477,12 @@ class EndOfCommandTest {
                 TABLE.indexOf(row) % 2 == 0 ? Arguments.of(row, "INT", 130) : Arguments.of(row, "TERM", 143));
     }
 
-    /** {@code dev} needs the jar with the server; {@code DevelopmentNodeIT} tests its ends. */
+    /** Three commands need the jar with the server; {@code DevelopmentNodeIT} and {@code TrainedCachesIT} test their ends. */
     @Test
     void shouldHaveARowForEachCommand() {
         assertThat(Stream.concat(
-                        Stream.of("dev"), rows().map(Row::command).distinct().filter(name -> !name.startsWith("-"))))
+                        Stream.of("dev", "train", "launcher"),
+                        rows().map(Row::command).distinct().filter(name -> !name.startsWith("-"))))
                 .containsExactlyInAnyOrderElementsOf(Sandbox.commands());
     }
 

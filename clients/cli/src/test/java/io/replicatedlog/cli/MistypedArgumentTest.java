@@ -35,6 +35,8 @@ class MistypedArgumentTest {
     /** The commands that delete and overwrite nothing, whatever their arguments are. */
     private static final List<String> HARMLESS = List.of(
             "dev",
+            "train",
+            "launcher",
             "token",
             "append",
             "read",

@@ -15,6 +15,7 @@ import jakarta.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures three nodes of the jar without options, beside three of the last release and three of etcd. Not a test: only
+ * Measures three nodes of the jar with its caches and without options, beside three of the last release and three of etcd. Not a test: only
  * {@code ./lab shipped} runs it. {@code -Dbench.otherJar=FILE} names the last release's jar, which is otherwise built from its commit.
  * {@code -Dbench.skipLastCold=true} measures that release only on warm nodes, and {@code -Dbench.systems=REGEX} selects among
  * the new ones.
@@ -62,8 +63,8 @@ class ShippedBenchmark {
         Map<String, Callable<Contender>> systems = new LinkedHashMap<>();
         systems.put(ETCD, EtcdCluster::new);
         systems.put(ETCD + ", TLS", () -> new EtcdCluster(true));
-        systems.put(PRESENT, () -> new ShippedCluster(JAR, false));
-        systems.put(PRESENT + ", TLS and tokens", () -> new ShippedCluster(JAR, true));
+        systems.put(PRESENT, () -> new ShippedCluster(trainedJar(), false));
+        systems.put(PRESENT + ", TLS and tokens", () -> new ShippedCluster(trainedJar(), true));
         if (!Boolean.getBoolean("bench.skipLastCold")) {
             Path last = lastJar();
             systems.put(LAST, () -> new ShippedCluster(last, false));
@@ -74,6 +75,10 @@ class ShippedBenchmark {
             for (Map.Entry<String, Callable<Contender>> system : systems.entrySet()) {
                 try (Contender nodes = system.getValue().call()) {
                     measureFirstMinutes(system.getKey(), nodes);
+                    if (nodes instanceof ShippedCluster log) {
+                        IntStream.range(0, ROUNDS)
+                                .forEach(_ -> note("status, s", system.getKey(), seconds(log.status()::output)));
+                    }
                     measureFaults(system.getKey(), nodes);
                 }
             }
@@ -123,7 +128,7 @@ class ShippedBenchmark {
     @Test
     void shouldMeasureRepeatedFailovers() throws Exception {
         try (ShippedCluster last = new ShippedCluster(lastJar(), true);
-                ShippedCluster present = new ShippedCluster(JAR, true)) {
+                ShippedCluster present = new ShippedCluster(trainedJar(), true)) {
             for (int round = 0; round < FAILOVERS; round++) {
                 measureFailover(LAST + ", TLS and tokens", last);
                 measureFailover(PRESENT + ", TLS and tokens", present);
@@ -159,7 +164,7 @@ class ShippedBenchmark {
         Map<String, Map<String, DoubleSupplier>> works = new LinkedHashMap<>();
         try (ShippedCluster last = new ShippedCluster(lastJar(), false)) {
             works.put(LAST, warmed(last));
-            try (ShippedCluster present = new ShippedCluster(JAR, false)) {
+            try (ShippedCluster present = new ShippedCluster(trainedJar(), false)) {
                 works.put(PRESENT, warmed(present));
                 try (EtcdCluster etcd = new EtcdCluster()) {
                     etcd.awaitPuts();
@@ -278,6 +283,19 @@ class ShippedBenchmark {
                         .mapToDouble(part)
                         .sum()
                 / NODES;
+    }
+
+    /** A copy of the jar, installed as the manual says: with its launcher and its caches. */
+    static Path trainedJar() throws IOException {
+        Path jar = Files.createDirectories(JAR.resolveSibling("trained")).resolve(JAR.getFileName());
+        Path launcher = jar.resolveSibling(ShippedCluster.LAUNCHER);
+        if (Files.notExists(launcher) || Files.mismatch(JAR, jar) >= 0) {
+            Files.deleteIfExists(launcher);
+            Files.copy(JAR, jar, StandardCopyOption.REPLACE_EXISTING);
+            say("train: %.0f s", seconds(new Program("java", "-jar", jar.toString(), "train")::output));
+            Files.writeString(launcher, new Program("java", "-jar", jar.toString(), "launcher").output());
+        }
+        return jar;
     }
 
     /** The jar that {@code -Dbench.otherJar} names, or else one that is built once from the last release's commit. */

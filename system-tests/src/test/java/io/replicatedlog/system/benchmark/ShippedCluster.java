@@ -22,9 +22,13 @@ import javax.net.ssl.SSLContext;
 /** Three nodes of a jar as a user starts them: on a machine that has never run the jar, and without options. */
 final class ShippedCluster implements Contender {
 
+    /** The name of the script beside a jar that has one. */
+    static final String LAUNCHER = "replicated-log";
+
     private static final String BODY = LogClient.body("x".repeat(100), "majority");
     private static final String APPEND = "/api/v1/append";
 
+    private final Path jar;
     private final Path directory;
     private final List<LibertyNode> nodes = new ArrayList<>();
     private final List<String> urls = new ArrayList<>();
@@ -33,6 +37,7 @@ final class ShippedCluster implements Contender {
 
     /** @param isSecured whether the nodes have TLS and tokens, with the unchanged files of {@code init} */
     ShippedCluster(Path jar, boolean isSecured) throws IOException, GeneralSecurityException {
+        this.jar = jar;
         directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "shipped");
         // The fixture leaves out a variable with an empty value.
         Map<String, String> settings = LibertyCluster.with(
@@ -87,6 +92,17 @@ final class ShippedCluster implements Contender {
         return Wrk.authorized(url(node) + path, connections, seconds, token, json)
                 .withoutErrors()
                 .requestsPerSecond();
+    }
+
+    /** The command {@code status}, run as the jar's manual installs it. */
+    Program status() {
+        Path launcher = jar.resolveSibling(LAUNCHER);
+        Program status = Files.exists(launcher)
+                ? new Program("sh", launcher.toString(), "status")
+                : new Program("java", "-jar", jar.toString(), "status");
+        return status.with("REPLICATEDLOG_URL", String.join(",", urls))
+                .with("REPLICATEDLOG_TOKEN", token)
+                .with("REPLICATEDLOG_CACERT", token.isEmpty() ? "" : directory + "/init/ca.pem");
     }
 
     LogClient client(int node) {

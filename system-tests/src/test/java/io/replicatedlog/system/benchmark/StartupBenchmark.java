@@ -8,6 +8,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Program;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restarts a single node of the jar in turn with a minimal application on the same Liberty, with the same JVM options. Not a test. */
+/** Restarts a single node of the jar, with and without caches, in turn with the last release and a minimal application on the same Liberty, with the same JVM options. Not a test. */
 class StartupBenchmark {
 
     private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
@@ -32,12 +33,17 @@ class StartupBenchmark {
             """;
 
     @Test
-    void shouldMeasureStartupBesideBareLiberty(@TempDir Path folder) {
+    void shouldMeasureStartupBesideBareLiberty(@TempDir Path folder) throws IOException {
         try (LibertyNode node = LibertyCluster.node("bench-startup", "node", LibertyCluster.NO_OPTIONS);
+                LibertyNode trained = LibertyCluster.node("bench-startup", "trained", LibertyCluster.NO_OPTIONS);
+                LibertyNode last = LibertyCluster.node("bench-startup", "last-release", LibertyCluster.NO_OPTIONS);
                 LibertyNode bare = minimal(folder, "bare", "");
                 LibertyNode full =
                         minimal(folder, "bare-with-all-features", "mpMetrics-5.1 mpOpenAPI transportSecurity-1.0")) {
-            List<LibertyNode> servers = List.of(bare, full, node);
+            trained.useJar(ShippedBenchmark.trainedJar());
+            last.useJar(ShippedBenchmark.lastJar());
+            last.configure(Map.of("WLP_JAR_EXTRACT_ROOT", folder.toString()));
+            List<LibertyNode> servers = List.of(bare, full, last, node, trained);
             servers.forEach(StartupBenchmark::seconds); // fills the work areas, and unpacks the jar
             double[][] times = new double[servers.size()][ROUNDS];
             for (int round = 0; round < ROUNDS; round++) {

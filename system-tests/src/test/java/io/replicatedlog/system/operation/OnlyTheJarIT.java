@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.KeyStores;
+import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -23,8 +24,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,6 @@ class OnlyTheJarIT {
     private static final Path JAR = Path.of("target/replicated-log.jar");
     private static final Path MANUAL = Path.of("docs/start/command-line.md");
     private static final Path UNIT = Path.of("systemd/replicated-log.service");
-    private static final Pattern LAUNCHER = Pattern.compile("<<'END'\n(.*?)END\n", Pattern.DOTALL);
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     private static final String ISSUE_TOKEN = """
@@ -253,12 +251,12 @@ class OnlyTheJarIT {
     /** Copies the jar, and writes the launcher of the manual. */
     private void install() throws IOException {
         Path jar = Files.copy(JAR, folder.resolve("replicated-log.jar"));
-        Matcher launcher = LAUNCHER.matcher(Files.readString(MANUAL));
-        assertThat(launcher.find()).isTrue();
         Path bin = Files.createDirectory(folder.resolve("bin"));
         Path tmp = Files.createDirectory(folder.resolve("tmp"));
         Files.writeString(
-                bin.resolve("replicated-log"), launcher.group(1).replace("/opt/replicated-log.jar", jar.toString()));
+                bin.resolve("replicated-log"),
+                Program.java(jar.toString(), "io.replicatedlog.cli.Main", "launcher")
+                        .output());
         Files.writeString(bin.resolve("java"), """
                 #!/bin/sh
                 exec '%s/bin/java' -XX:TieredStopAtLevel=1 -Djava.io.tmpdir='%s' -Duser.home=/nonexistent "$@"

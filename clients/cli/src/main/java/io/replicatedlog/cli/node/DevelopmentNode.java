@@ -43,9 +43,6 @@ public final class DevelopmentNode implements AutoCloseable {
             exit $status
             """;
 
-    /** The server of the image, which has no jar. */
-    private static final Path INSTALLED = Path.of("/opt/ol/wlp");
-
     private static final int POLL_MS = 100;
     private static final int ANSWER_MS = 5_000;
 
@@ -85,7 +82,7 @@ public final class DevelopmentNode implements AutoCloseable {
     }
 
     /** Otherwise another node on that port would be taken for this one. */
-    static int free(InetAddress address, int port) throws IOException {
+    public static int free(InetAddress address, int port) throws IOException {
         try (ServerSocket probe = new ServerSocket(port, 1, address)) {
             return probe.getLocalPort();
         } catch (IOException e) {
@@ -99,8 +96,7 @@ public final class DevelopmentNode implements AutoCloseable {
             return null;
         }
         Path directory = Files.createTempDirectory("replicated-log-dev");
-        Path jar = NodeProcess.jar();
-        Path installation = Files.isDirectory(jar) ? INSTALLED : NodeHome.installation(directory);
+        Path installation = ProgramFiles.installation(directory);
         ProcessBuilder builder = new ProcessBuilder(
                         "/bin/sh", "-c", SCRIPT, "replicated-log", installation.toString(), directory.toString())
                 .inheritIO()
@@ -117,11 +113,10 @@ public final class DevelopmentNode implements AutoCloseable {
         settings.put("HTTP_PORT", Integer.toString(port));
         settings.put("REPLICATEDLOG_ADVERTISED_URL", url);
         settings.put("REPLICATEDLOG_TESTING_API_ENABLED", "true");
+        settings.put(ProgramFiles.JAR_VARIABLE, ProgramFiles.jar().toString());
         settings.putIfAbsent("LOG_LEVEL", "ERROR");
         try {
-            if (!Files.isDirectory(jar)) {
-                NodeHome.unpack(jar, directory);
-            }
+            ProgramFiles.unpack(directory);
             new ServerCaches(installation).restore(directory);
             server = builder.start();
             return server;
@@ -139,7 +134,7 @@ public final class DevelopmentNode implements AutoCloseable {
         settings.put("JAVA_HOME", System.getProperty("java.home"));
         settings.put("WLP_OUTPUT_DIR", output.toString());
         settings.put("REPLICATEDLOG_STORAGE", "memory");
-        settings.merge("JVM_ARGS", "-XX:TieredStopAtLevel=1", (given, quick) -> quick + " " + given);
+        settings.merge("JVM_ARGS", ScratchServer.QUICK_COMPILER, (given, quick) -> quick + " " + given);
     }
 
     private static boolean acceptsAppends(String url) {

@@ -4,7 +4,6 @@ import io.replicatedlog.backup.Backups;
 import io.replicatedlog.backup.FileNames;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +35,7 @@ public final class NodeProcess {
      * The shell becomes the server. Its standard input is a pipe from this process, which the system closes however this
      * process ends; a second shell then kills the server.
      */
-    private static final String SCRIPT = """
+    static final String SCRIPT = """
             exec 3<&0 </dev/null
             (trap '' HUP INT TERM; read -r _ <&3; kill -9 $$) >/dev/null 2>&1 &
             export JVM_ARGS="$2 ${JVM_ARGS-}"
@@ -77,7 +76,7 @@ public final class NodeProcess {
         Runtime.getRuntime().addShutdownHook(stop);
         try (NodeHome home = NodeHome.claim(
                 environment, Path.of(System.getProperty("user.home")), Path.of(System.getProperty("java.io.tmpdir")))) {
-            home.unpack(jar());
+            home.unpack(ProgramFiles.jar());
             System.out.println("The files of the server are in " + home.directory());
             Process started = node.start(home);
             System.gc(); // NOPMD gives the heap back, because this process only waits from now on
@@ -104,18 +103,6 @@ public final class NodeProcess {
         return Files.isExecutable(Path.of("/bin/sh"));
     }
 
-    static Path jar() throws IOException {
-        try {
-            return Path.of(NodeProcess.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-        } catch (URISyntaxException e) {
-            throw new IOException(e);
-        }
-    }
-
     private synchronized Process start(NodeHome home) throws IOException {
         Path installation = NodeHome.installation(home.directory());
         String chosen = environment.getOrDefault("WLP_OUTPUT_DIR", "");
@@ -132,6 +119,7 @@ public final class NodeProcess {
             }
         });
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put(ProgramFiles.JAR_VARIABLE, ProgramFiles.jar().toString());
         builder.environment().remove("WLP_USER_DIR"); // of another installation of Open Liberty
         if (chosen.isEmpty()) {
             builder.environment().put("WLP_OUTPUT_DIR", home.output().toString());

@@ -50,7 +50,7 @@ public final class NodeSettings {
     }
 
     /** The settings of a directory, with absolute paths, under those of the environment. An empty variable overrides no setting. */
-    static Map<String, String> environment(String directory, Map<String, String> given) throws IOException {
+    public static Map<String, String> environment(String directory, Map<String, String> given) throws IOException {
         Path base;
         try {
             base = FileNames.path(directory).toAbsolutePath();
