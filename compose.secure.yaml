@@ -24,7 +24,7 @@ x-node: &node
   user: "${NODE_USER:-1001}"
   mem_limit: ${NODE_MEMORY:-1g}
   cpus: ${CPUS:-0}          # 0 is no limit
-  pids_limit: 8192
+  pids_limit: 4096
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp, /logs, /opt/ol/wlp/output]

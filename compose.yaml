@@ -6,7 +6,7 @@ x-node: &node
   user: "${NODE_USER:-1001}"
   mem_limit: ${NODE_MEMORY:-1g}   # twice the heap of jvm.options: classes, code, threads and buffers need the rest
   cpus: ${CPUS:-0}          # 0 is no limit
-  pids_limit: 8192          # slow clients can block 6,000 threads
+  pids_limit: 4096          # slow clients can block 3,000 threads
   restart: unless-stopped
   read_only: true           # what a node writes is in its volume; the rest is gone with the container
   tmpfs: [/tmp, /logs, /opt/ol/wlp/output]

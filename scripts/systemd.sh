@@ -188,7 +188,7 @@ for text in [head] + ["x" * 9000] * 8:
     time.sleep(2)
 END'
   on n1 '! journalctl -u replicated-log | grep -i "native thread\|OutOfMemory"'
-  on n1 '[ "$(systemctl show -p NRestarts --value replicated-log)" = 0 ] && [ "$(systemctl show -p TasksMax --value replicated-log)" -gt 6000 ]'
+  on n1 '[ "$(systemctl show -p NRestarts --value replicated-log)" = 0 ] && [ "$(systemctl show -p TasksMax --value replicated-log)" -ge 4096 ]'
   await_log
 }
 

@@ -1,9 +1,11 @@
 package io.replicatedlog;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import io.replicatedlog.threads.NodeThreads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +66,20 @@ class ArchitectureTest {
                 .areAnnotatedWith("jakarta.ws.rs.core.Context")
                 .should()
                 .haveRawType("jakarta.servlet.http.HttpServletRequest")
+                .check(CLASSES);
+    }
+
+    /** All virtual threads come from {@link NodeThreads}. The core calls other nodes and waits for the disk on platform threads. */
+    @Test
+    void shouldGiveTheCoreNoVirtualThreadsForItsOwnWork() {
+        CodeRules.checkNoVirtualThreads(CLASSES);
+        noClasses()
+                .that()
+                .resideInAnyPackage("..wiring..", "..channel..", "..peers..")
+                .should()
+                .callMethod(NodeThreads.class, "bodies")
+                .orShould()
+                .callMethod(NodeThreads.class, "commands")
                 .check(CLASSES);
     }
 

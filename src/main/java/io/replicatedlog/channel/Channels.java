@@ -56,7 +56,7 @@ public class Channels {
 
     @PostConstruct
     void start() {
-        receiver = new ChannelReceiver(threads.bodies());
+        receiver = new ChannelReceiver(threads.peers());
     }
 
     @PreDestroy

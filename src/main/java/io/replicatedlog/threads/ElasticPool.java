@@ -44,7 +44,7 @@ final class ElasticPool {
     /**
      * @param purpose completes "threads for", in a log line
      * @param pool has a queue without a limit
-     * @param few the normal number of threads
+     * @param few the normal number of threads; 0 if another pool serves the same queue
      * @param most the largest number of threads: if that many tasks block, other tasks wait
      */
     ElasticPool(String purpose, Supplier<ThreadPoolExecutor> pool, int few, int most) {
@@ -85,7 +85,7 @@ final class ElasticPool {
                 LOG.warning("All " + most + " threads for " + purpose + " are blocked, probably by slow clients");
             }
             // Idle threads beside a waiting task lack a processor. More threads would not help.
-            return busy >= size ? 2 * busy : size;
+            return busy >= size ? Math.max(2, 2 * busy) : size;
         }
         calmLooks = Math.min(calmLooks + 1, CALM_LOOKS);
         if (size == few || calmLooks < CALM_LOOKS) {
@@ -107,7 +107,7 @@ final class ElasticPool {
             threads.setCorePoolSize(wanted);
         } else if (wanted < threads.getCorePoolSize()) {
             threads.setCorePoolSize(wanted);
-            threads.setMaximumPoolSize(wanted);
+            threads.setMaximumPoolSize(Math.max(1, wanted));
         }
     }
 }

@@ -12,6 +12,7 @@ import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
+import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
@@ -31,9 +34,15 @@ import java.util.logging.Logger;
  * threads, which get their context once, and not for each task. No task is refused: each one starts as soon as a thread is free. A node that stops ignores new tasks, so
  * callers need no handling for that. A scheduled task that throws is logged; a repeated task runs again at its next
  * time. Each pool, the server's too, grows while its threads are blocked: {@link ElasticPool}. Thread-safe.
+ *
+ * <p>Slow clients block virtual threads, except in the server's pool. The limits of platform threads, here and in {@link Carriers}, must
+ * leave room for Java's own within the 4,096 that the manual asks for.
  */
 @ApplicationScoped
+@ManagedThreadFactoryDefinition(name = NodeThreads.VIRTUAL, virtual = true)
 public class NodeThreads implements Executor, Scheduler {
+
+    static final String VIRTUAL = "java:module/concurrent/virtualThreads";
 
     private static final Logger LOG = Logger.getLogger(NodeThreads.class.getName());
 
@@ -43,8 +52,14 @@ public class NodeThreads implements Executor, Scheduler {
      */
     private static final int FEW = 8;
 
-    /** The limit of each pool. A slow sender or reader blocks one thread. */
-    private static final int MAX_THREADS = 2_000;
+    /** The limit of each pool that serves clients. A slow sender or reader blocks one thread. */
+    private static final int MAX_CLIENTS = 2_000;
+
+    /** The limit of the threads that wait for the disk, and for elections. */
+    private static final int MAX_TASKS = 512;
+
+    /** The limit of each pool of platform threads that has no queue. */
+    private static final int MAX_UNQUEUED = 128;
 
     private static final int IDLE_S = 10;
 
@@ -53,6 +68,9 @@ public class NodeThreads implements Executor, Scheduler {
 
     @Resource
     private ManagedThreadFactory threadFactory;
+
+    @Resource(lookup = VIRTUAL)
+    private ManagedThreadFactory virtualThreads;
 
     /**
      * Has one thread, which starts with the node and never ends. The server's own scheduler is not used, because it
@@ -64,9 +82,11 @@ public class NodeThreads implements Executor, Scheduler {
     private ScheduledThreadPoolExecutor sizer;
 
     private ThreadPoolExecutor tasks;
-    private ThreadPoolExecutor answering;
+    private ClientPool answering;
     private ThreadPoolExecutor bodies;
-    private ThreadPoolExecutor reading;
+    private ThreadPoolExecutor slowBodies;
+    private ThreadPoolExecutor peers;
+    private ClientPool reading;
     private ThreadPoolExecutor lookingUp;
     private RetryingExecutor readers;
     private RetryingExecutor threads;
@@ -75,6 +95,7 @@ public class NodeThreads implements Executor, Scheduler {
     private Optional<Supplier<ThreadPoolExecutor>> serverPool;
 
     private volatile boolean isReplaced;
+    private volatile boolean isStopped;
 
     @PostConstruct
     void start() {
@@ -85,24 +106,35 @@ public class NodeThreads implements Executor, Scheduler {
         int few = Math.max(FEW, busy);
         tasks = started(few);
         threads = new RetryingExecutor(tasks, this::schedule);
-        answering = started(busy);
-        answering.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
-        answers = new RetryingExecutor(answering, this::schedule);
-        bodies = new ThreadPoolExecutor(0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
-        lookingUp = new ThreadPoolExecutor(
-                0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), NodeThreads::forLookups);
-        reading = new ThreadPoolExecutor(busy, busy, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
-        reading.allowCoreThreadTimeOut(true);
-        readers = new RetryingExecutor(reading, this::schedule);
+        Carriers.allowMany();
 
-        List<ElasticPool> pools = new ArrayList<>();
-        pools.add(new ElasticPool("answers", () -> answering, busy, MAX_THREADS));
-        pools.add(new ElasticPool("readers", () -> reading, busy, MAX_THREADS));
-        pools.add(new ElasticPool("tasks", () -> tasks, few, MAX_THREADS));
+        ThreadPoolExecutor forAnswers = started(busy);
+        forAnswers.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
+        answering = new ClientPool("answers", forAnswers, virtualThreads, MAX_CLIENTS);
+        answers = new RetryingExecutor(forAnswers, this::schedule);
+
+        ThreadPoolExecutor forReaders =
+                new ThreadPoolExecutor(busy, busy, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        forReaders.allowCoreThreadTimeOut(true);
+        reading = new ClientPool("readers", forReaders, virtualThreads, MAX_CLIENTS);
+        readers = new RetryingExecutor(forReaders, this::schedule);
+
+        slowBodies = unqueued(MAX_CLIENTS, virtualThreads);
+        bodies = unqueued(MAX_UNQUEUED, threadFactory);
+        bodies.setRejectedExecutionHandler((task, full) -> slowBodies.execute(task));
+        peers = unqueued(MAX_UNQUEUED, threadFactory);
+        lookingUp = unqueued(MAX_UNQUEUED, NodeThreads::forLookups);
+
+        List<LongSupplier> looks = new ArrayList<>(List.of(answering::look, reading::look));
+        looks.add(new ElasticPool("tasks", () -> tasks, few, MAX_TASKS)::look);
         serverPool = ServerPool.behind(executor);
-        serverPool.ifPresent(server -> pools.add(new ElasticPool("requests", server, few, MAX_THREADS)));
+        serverPool.ifPresent(server -> looks.add(new ElasticPool("requests", server, few, MAX_CLIENTS)::look));
         sizer = new ScheduledThreadPoolExecutor(1, threadFactory, new ThreadPoolExecutor.DiscardPolicy());
-        sizer.execute(() -> look(pools));
+        sizer.execute(() -> look(looks));
+    }
+
+    private static ThreadPoolExecutor unqueued(int most, ThreadFactory factory) {
+        return new ThreadPoolExecutor(0, most, IDLE_S, SECONDS, new SynchronousQueue<>(), factory);
     }
 
     /** Not a managed thread, because those run no task until the application has started. */
@@ -123,12 +155,12 @@ public class NodeThreads implements Executor, Scheduler {
         return pool;
     }
 
-    private void look(List<ElasticPool> pools) {
+    private void look(List<LongSupplier> looks) {
         long nextMs = Long.MAX_VALUE;
-        for (ElasticPool pool : pools) {
-            nextMs = Math.min(nextMs, pool.look());
+        for (LongSupplier look : looks) {
+            nextMs = Math.min(nextMs, look.getAsLong());
         }
-        sizer.schedule(() -> look(pools), nextMs, MILLISECONDS);
+        sizer.schedule(() -> look(looks), nextMs, MILLISECONDS);
     }
 
     /** The pool of the server's own threads; empty in an unknown version of the server. */
@@ -145,9 +177,12 @@ public class NodeThreads implements Executor, Scheduler {
     void stop() {
         sizer.shutdownNow();
         bodies.shutdownNow();
+        slowBodies.shutdownNow();
+        peers.shutdownNow();
         lookingUp.shutdownNow();
-        reading.shutdownNow().forEach(answers::execute); // the remaining tasks end their streams
-        answering.shutdown();
+        isStopped = true;
+        reading.stopNow().forEach(answers::execute); // the remaining tasks end their streams
+        answering.stop();
         tasks.shutdown();
         stopTimer();
     }
@@ -179,10 +214,22 @@ public class NodeThreads implements Executor, Scheduler {
         return answers;
     }
 
-    /** Threads that wait for the network: for slow senders, the primary's channel, and overlapping batches.
-     * Refuses a task while all of them are busy. */
+    /**
+     * Threads that read request bodies. They are virtual once slow senders block the platform threads, which also serve a burst of
+     * appends. Rejects a task while all of them are busy.
+     */
     public Executor bodies() {
         return task -> bodies.execute(() -> BrokenClasses.run(task));
+    }
+
+    /** Threads that wait for other nodes: for the replication stream, and overlapping batches. Rejects a task while all of them are busy. */
+    public Executor peers() {
+        return task -> peers.execute(() -> BrokenClasses.run(task));
+    }
+
+    /** Starts a virtual thread for each task. */
+    public Executor commands() {
+        return task -> virtualThreads.newThread(task).start();
     }
 
     /** Threads for DNS lookups. Each lookup has its own, so one that hangs delays no other task. */
@@ -195,7 +242,7 @@ public class NodeThreads implements Executor, Scheduler {
      * the server waits for them when it stops.
      */
     public void writeToReader(Runnable task) {
-        (reading.isShutdown() ? threads : readers).execute(task);
+        (isStopped ? threads : readers).execute(task);
     }
 
     @Override

@@ -123,7 +123,7 @@ public class ReplicationBean {
                 connections(),
                 new ReplicatedLogNode.Runtime(
                         new ReplicatedLogNode.Threads(
-                                replicators, threads.bodies(), threads, threads, threads.answers(), Runnable::run),
+                                replicators, threads.peers(), threads, threads, threads.answers(), Runnable::run),
                         threads,
                         Clock.SYSTEM,
                         new SecureRandom(), // thread-safe, and not seeded from a clock: epochs must not repeat

@@ -10,6 +10,7 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.Pause;
+import io.replicatedlog.system.fixture.ProcessUsage;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
@@ -58,6 +59,9 @@ class BlockedThreadsIT {
 
     /** More than twice the normal number of threads. */
     private static final int MANY = 40;
+
+    /** The platform threads of a node at rest, its pools, and the carriers of its virtual threads. Fewer than the slow senders. */
+    private static final int MAX_THREADS = 900;
 
     /** A blocked node answers after 10 s or more, when the server gives a connection up. */
     private static final Duration PROMPT = Duration.ofSeconds(3);
@@ -145,6 +149,7 @@ class BlockedThreadsIT {
 
     static Stream<Named<Way>> ways() {
         String large = "Content-Type: application/json\r\nContent-Length: 100000\r\n\r\n{";
+        String small = large.replace("100000", "1000"); // the heap for bodies has room for any number of these
         String lines = "{\"message\":\"x\",\"w\":1}\n".repeat(1_000);
         return Stream.of(
                 Named.of("many streams of HTTP/2", BlockedThreadsIT::loadTheConsole),
@@ -158,7 +163,8 @@ class BlockedThreadsIT {
                 Named.of("slow readers of answers to appends", () -> stallAnswers(lines)),
                 Named.of(
                         "more slow senders than the limit",
-                        () -> connect(primary, MAX_SLOW_SENDERS + MANY, post("/api/v1/append") + token() + large)),
+                        () -> connect(primary, MAX_SLOW_SENDERS + MANY, post("/api/v1/append") + token() + small)),
+                Named.of("slow senders of large bodies", () -> stall(MANY, post("/api/v1/append") + token() + large)),
                 Named.of("slow senders of events", () -> stall(MANY, post("/api/v1/ingest/t") + token() + large)),
                 Named.of("slow senders without a token", () -> stall(MANY, post("/api/v1/append") + large)),
                 Named.of("slow senders to the server's own paths", () -> {
@@ -190,15 +196,19 @@ class BlockedThreadsIT {
 
         way.begin();
         long longestMs = 0;
+        long mostThreads = 0;
         for (long end = System.nanoTime() + WATCHED.toNanos(); System.nanoTime() < end; Pause.ofMs(50)) {
             for (Member node : List.of(primary, secondary)) {
                 longestMs = Math.max(longestMs, prompt(() -> node.admin().append("another client", 2)));
                 longestMs = Math.max(longestMs, prompt(() -> node.admin().get("/health/live")));
                 longestMs = Math.max(longestMs, prompt(() -> node.admin().get("/api/v1/entries?limit=1")));
+                mostThreads =
+                        Math.max(mostThreads, ProcessUsage.of(node.node().pid()).threads());
             }
         }
 
-        System.out.println("The slowest answer took " + longestMs + " ms");
+        System.out.println("The slowest answer took " + longestMs + " ms, with up to " + mostThreads + " threads");
+        assertThat(mostThreads).as("the threads of a node's process").isLessThan(MAX_THREADS);
         assertThat(epoch(primary)).as("no election").isEqualTo(epoch);
         assertThat(primary.node().log().substring(logged)).doesNotContain(secondary.url() + " is UNHEALTHY");
     }
