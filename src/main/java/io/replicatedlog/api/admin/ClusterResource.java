@@ -5,9 +5,7 @@ import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
-import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.RequestBodies;
-import io.replicatedlog.http.Shutdown;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -24,6 +22,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -51,7 +50,7 @@ public class ClusterResource {
     private PrimaryClient toPrimary;
 
     @Inject
-    private Shutdown shutdown;
+    private Commands commands;
 
     @Inject
     private ClientAccess access;
@@ -86,9 +85,7 @@ public class ClusterResource {
     @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> promote(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
-        return bodies.read(body, headers.getLength(), bytes -> bytes)
-                .thenCompose(bytes -> shutdown.unlessStopped(promotion.promote(request, bytes)))
-                .exceptionally(ProblemMapper::answer);
+        return commands.run(read(headers, body), bytes -> promotion.promote(request, bytes));
     }
 
     /**
@@ -101,9 +98,7 @@ public class ClusterResource {
     @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> add(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
-        return bodies.read(body, headers.getLength(), bytes -> bytes)
-                .thenCompose(bytes -> shutdown.unlessStopped(nodes.add(request, bytes)))
-                .exceptionally(ProblemMapper::answer);
+        return commands.run(read(headers, body), bytes -> nodes.add(request, bytes));
     }
 
     /** Removes a member or learner. Any node accepts the request and forwards it to the primary. */
@@ -111,7 +106,12 @@ public class ClusterResource {
     @Path("/nodes")
     @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> remove(@Context HttpHeaders headers, @QueryParam("url") String url) {
-        return shutdown.unlessStopped(nodes.remove(PrimaryClient.Request.of(headers), url))
-                .exceptionally(ProblemMapper::answer);
+        return commands.run(
+                CompletableFuture.completedFuture(PrimaryClient.Request.of(headers)),
+                request -> nodes.remove(request, url));
+    }
+
+    private CompletionStage<byte[]> read(HttpHeaders headers, InputStream body) throws IOException {
+        return bodies.read(body, headers.getLength(), bytes -> bytes);
     }
 }

@@ -1,6 +1,8 @@
 package io.replicatedlog.api.admin;
 
+import static io.replicatedlog.api.admin.Commands.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.configuration.Loopback;
 import io.replicatedlog.election.Leadership;
@@ -30,12 +32,11 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Adds and removes nodes of the cluster on an operator's request. */
+/** Adds and removes nodes of the cluster on an operator's request. Blocks the thread of a {@linkplain Commands command}. */
 @ApplicationScoped
 public class MemberNodes {
 
@@ -68,42 +69,37 @@ public class MemberNodes {
     public record NodeDocument(URI url, String state, boolean done, List<URI> members, List<URI> learners) {}
 
     /** @param body {@code {"url":URL}} */
-    CompletionStage<Response> add(PrimaryClient.Request request, byte[] body) {
+    Response add(PrimaryClient.Request request, byte[] body) {
         Member named =
                 new Member(parse(JsonBody.url(body, "url"), config.access().tls() && NodeUrl.isHttps(config.url())));
         if (config.access().isLocalOnly() && !Loopback.isHost(named.url().getHost())) {
             throw new BadRequestProblem(
                     ProblemType.BAD_REQUEST, "No other machine can reach this cluster; first " + Loopback.REMEDY);
         }
-        return toPrimary.send(
-                request,
-                "POST",
-                PATH,
-                body,
-                () -> carryOut(named, true, () -> answer(leadership.membership().add(known(named)))));
+        Supplier<Response> change = () -> response(await(leadership.membership().add(known(named))));
+        return await(toPrimary.send(request, "POST", PATH, body, () -> carryOut(named, true, change)));
     }
 
     /** @param url of the node; {@code null} if the request has none */
-    CompletionStage<Response> remove(PrimaryClient.Request request, String url) {
+    Response remove(PrimaryClient.Request request, String url) {
         Member named = new Member(parse(url, false)); // also a member that has not moved to TLS yet
         String path = PATH + "?url=" + URLEncoder.encode(named.toString(), UTF_8);
-        return toPrimary.send(
-                request,
-                "DELETE",
-                path,
-                new byte[0],
-                () -> carryOut(named, false, () -> remove(request, known(named), path)));
+        Supplier<Response> change = () -> remove(request, known(named), path);
+        return await(toPrimary.send(request, "DELETE", path, new byte[0], () -> carryOut(named, false, change)));
     }
 
     /** A majority stores a change, which confirms it. Every other answer needs a confirmation of its own. */
-    private CompletionStage<Response> carryOut(Member named, boolean adds, Supplier<CompletionStage<Response>> change) {
+    private CompletionStage<Response> carryOut(Member named, boolean adds, Supplier<Response> change) {
         return confirmations.withConfirmedRefusal(() -> {
             boolean isListed = MemberChanges.standing(present(), known(named)) != Standing.REMOVED;
-            return isListed == adds ? confirmations.ofEpoch().thenCompose(sure -> change.get()) : change.get();
+            if (isListed == adds) {
+                await(confirmations.ofEpoch());
+            }
+            return completedFuture(change.get());
         });
     }
 
-    private CompletionStage<Response> remove(PrimaryClient.Request request, Member node, String path) {
+    private Response remove(PrimaryClient.Request request, Member node, String path) {
         Members members = present();
         boolean isPrimary = node.url().equals(config.url());
         if (MemberChanges.standing(members, node) == Standing.REMOVED) {
@@ -112,38 +108,32 @@ public class MemberNodes {
                     .last(node)
                     .filter(change -> change.standing() == Standing.REMOVED)
                     .isPresent();
-            return CompletableFuture.completedFuture(
-                    wasRemoved
-                            ? response(new Membership.Outcome(node, Standing.REMOVED, true))
-                            : Problem.response(
-                                    ProblemType.NOT_FOUND,
-                                    node + " is not a member; the members are " + members.list()));
+            return wasRemoved
+                    ? response(new Membership.Outcome(node, Standing.REMOVED, true))
+                    : Problem.response(
+                            ProblemType.NOT_FOUND, node + " is not a member; the members are " + members.list());
         }
         if (!isPrimary || members.list().size() == 1) {
-            return answer(leadership.membership().remove(node));
+            return response(await(leadership.membership().remove(node)));
         }
-        return leadership.successor().thenCompose(next -> removeAt(next, request, path));
+        return removeAtSuccessor(request, path);
     }
 
     /** The primary cannot remove itself, so its successor does. */
-    private CompletionStage<Response> removeAt(Optional<Member> successor, PrimaryClient.Request request, String path) {
-        Member next = successor.orElseThrow(() -> RequestRefusedException.membersUnchanged(
-                "The primary must transfer its leadership before it is removed, but no other member follows it"));
+    private Response removeAtSuccessor(PrimaryClient.Request request, String path) {
+        Member next = await(leadership.successor())
+                .orElseThrow(
+                        () -> RequestRefusedException.membersUnchanged(
+                                "The primary must transfer its leadership before it is removed, but no other member follows it"));
         Optional<Epoch> epoch = primaryLog.currentEpoch();
-        return leadership
-                .transferLeadership(next)
-                .thenCompose(transfer -> transfer == Leadership.Transfer.DONE
-                        ? toPrimary.sendTo(next, request, "DELETE", path, new byte[0])
-                        : confirmations
-                                .after(epoch, InDoubtException.ofTransfer(next))
-                                .thenApply(sure -> Problem.response(
-                                        ProblemType.MEMBERS_UNCHANGED,
-                                        "The primary must transfer its leadership before it is removed, but " + next
-                                                + " did not become primary in time")));
-    }
-
-    private CompletionStage<Response> answer(CompletionStage<Membership.Outcome> outcome) {
-        return outcome.thenApply(this::response);
+        if (await(leadership.transferLeadership(next)) == Leadership.Transfer.DONE) {
+            return await(toPrimary.sendTo(next, request, "DELETE", path, new byte[0]));
+        }
+        await(confirmations.after(epoch, InDoubtException.ofTransfer(next)));
+        return Problem.response(
+                ProblemType.MEMBERS_UNCHANGED,
+                "The primary must transfer its leadership before it is removed, but " + next
+                        + " did not become primary in time");
     }
 
     private Response response(Membership.Outcome outcome) {

@@ -1,5 +1,8 @@
 package io.replicatedlog.api.admin;
 
+import static io.replicatedlog.api.admin.Commands.await;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
@@ -12,7 +15,6 @@ import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
@@ -26,12 +28,11 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Makes a node the primary on an operator's request. The current primary transfers its leadership; if there is none, or
- * it cannot be called, the node starts an election at once.
+ * it cannot be called, the node starts an election at once. Blocks the thread of a {@linkplain Commands command}.
  */
 @ApplicationScoped
 class Promotion {
@@ -60,36 +61,41 @@ class Promotion {
     private PrimaryClient toPrimary;
 
     /** @param body {@code {"node":URL}} */
-    CompletionStage<Response> promote(PrimaryClient.Request request, byte[] body) {
+    Response promote(PrimaryClient.Request request, byte[] body) {
         Member named = new Member(named(body));
 
         boolean isUnreachable = leadership.isPrimaryUnreachable();
         Optional<Member> primary = leadership.primary().filter(any -> !isUnreachable);
         Member self = new Member(config.url());
         boolean isPrimary = leadership.primary().equals(Optional.of(self));
-        if (!members().contains(named) && (primary.isEmpty() || isPrimary)) {
+        boolean isMember = members().contains(named);
+        if (!isMember && isPrimary) {
+            await(confirmations.ofEpoch());
+            return notAMember(named, "");
+        }
+        if (!isMember && primary.isEmpty()) {
             // An operator promotes a node mostly when there is no primary, and must then learn of a mistyped URL.
-            return isPrimary
-                    ? confirmations.ofEpoch().thenApply(sure -> notAMember(named, ""))
-                    : answer(notAMember(named, ", as far as this node knows"));
+            return notAMember(named, ", as far as this node knows");
         }
         if (primary.equals(Optional.of(self))) {
-            return named.equals(self)
-                    ? confirmations.ofEpoch().thenApply(sure -> leads(self))
-                    : confirmations.withConfirmedRefusal(() -> transferLeadership(named));
+            if (named.equals(self)) {
+                await(confirmations.ofEpoch());
+                return leads(self);
+            }
+            return await(confirmations.withConfirmedRefusal(() -> completedFuture(transferLeadership(named))));
         }
         if (primary.isEmpty() && named.equals(self)) {
             // The election of a diverged node would depose the primary, and then fail.
             return storage.divergence()
                     .cause()
-                    .map(why -> answer(Problem.response(ProblemType.CANNOT_LEAD, why)))
+                    .map(why -> Problem.response(ProblemType.CANNOT_LEAD, why))
                     .orElseGet(() -> startElection(self));
         }
         if (request.isForwarded()) {
-            return answer(Problem.response(
-                    ProblemType.PRIMARY_UNKNOWN, "No primary is known to this node now; try again in a moment"));
+            return Problem.response(
+                    ProblemType.PRIMARY_UNKNOWN, "No primary is known to this node now; try again in a moment");
         }
-        return toPrimary.sendTo(primary.orElse(named), request, "POST", PATH, body);
+        return await(toPrimary.sendTo(primary.orElse(named), request, "POST", PATH, body));
     }
 
     private static URI named(byte[] body) {
@@ -114,35 +120,34 @@ class Promotion {
         return identity.load().members().map(Members::list).orElseGet(() -> Member.of(config.members()));
     }
 
-    private CompletionStage<Response> transferLeadership(Member named) {
+    private Response transferLeadership(Member named) {
+        Optional<Epoch> epoch = primaryLog.currentEpoch();
+        CompletionStage<Leadership.Transfer> transfer;
         try {
-            Optional<Epoch> epoch = primaryLog.currentEpoch();
-            return leadership
-                    .transferLeadership(named)
-                    .thenCompose(transfer -> transfer == Leadership.Transfer.DONE
-                            ? answer(leads(named))
-                            : confirmations
-                                    .after(epoch, InDoubtException.ofTransfer(named))
-                                    .thenCompose(sure -> answer(named, false)));
+            transfer = leadership.transferLeadership(named);
         } catch (IllegalStateException e) {
-            return cannotLead(named, e.getMessage());
+            throw cannotLead(named, e.getMessage());
+        }
+        if (await(transfer) != Leadership.Transfer.DONE) {
+            await(confirmations.after(epoch, InDoubtException.ofTransfer(named)));
+            throw tooLate(named);
+        }
+        return leads(named);
+    }
+
+    private Response startElection(Member self) {
+        try {
+            if (await(leadership.becomePrimary()) != Leadership.Transfer.DONE) {
+                throw tooLate(self);
+            }
+            return leads(self);
+        } catch (ReplicationRefusedException e) {
+            throw cannotLead(self, e.getMessage());
         }
     }
 
-    private CompletionStage<Response> startElection(Member self) {
-        return leadership
-                .becomePrimary()
-                .thenCompose(transfer -> answer(self, transfer == Leadership.Transfer.DONE))
-                .exceptionallyCompose(
-                        failure -> Failure.unwrap(failure) instanceof ReplicationRefusedException rejection
-                                ? cannotLead(self, rejection.getMessage())
-                                : CompletableFuture.failedStage(failure));
-    }
-
-    private CompletionStage<Response> answer(Member named, boolean isLed) {
-        return isLed
-                ? answer(leads(named))
-                : cannotLead(named, "it did not become primary in time" + leadership.whyNoPrimary());
+    private RequestRefusedException tooLate(Member named) {
+        return cannotLead(named, "it did not become primary in time" + leadership.whyNoPrimary());
     }
 
     private static Response leads(Member named) {
@@ -150,12 +155,7 @@ class Promotion {
                 .build();
     }
 
-    private static CompletionStage<Response> cannotLead(Member named, String why) {
-        return CompletableFuture.failedFuture(
-                new RequestRefusedException(Reason.CANNOT_LEAD, named + " cannot become primary now: " + why));
-    }
-
-    private static CompletionStage<Response> answer(Response response) {
-        return CompletableFuture.completedFuture(response);
+    private static RequestRefusedException cannotLead(Member named, String why) {
+        return new RequestRefusedException(Reason.CANNOT_LEAD, named + " cannot become primary now: " + why);
     }
 }
