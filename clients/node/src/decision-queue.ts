@@ -3,9 +3,12 @@ import { MAX_TIMER_MS, now, pause } from './time.js';
 
 /**
  * The conditions of an append keep a decision correct, so a turn may lapse. Then a slow function, or one that waits for another
- * decision, holds up the others only briefly.
+ * decision, holds up the others only briefly. Waiting for the log does not count, because conflicts would make a slow log slower.
  */
 const TURN_MS = 1_000;
+
+/** Calls the function of a decision, and ends its turn if that takes too long. */
+export type Timed = <R>(call: () => R) => Promise<Awaited<R>>;
 
 /**
  * Lets a client's decisions on a stream run one after the other. Of those that ran at once, all but one would meet a conflict.
@@ -15,12 +18,21 @@ export class DecisionQueue {
   /** By stream: settles when the turns of its last queued decision and of all before it are over. */
   readonly #last = new Map<string, Promise<void>>();
 
-  async inTurn<T>(streams: readonly string[], deadline: number, signal: AbortSignal | undefined, decide: () => Promise<T>): Promise<T> {
+  async inTurn<T>(streams: readonly string[], deadline: number, signal: AbortSignal | undefined, decide: (timed: Timed) => Promise<T>): Promise<T> {
     const earlier = streams.flatMap((stream) => this.#last.get(stream) ?? []);
-    const [begun, ended] = [new AbortController(), new AbortController()];
+    const begun = new AbortController();
+    const ended = Promise.withResolvers<void>();
+    const timed = async <R>(call: () => R): Promise<Awaited<R>> => {
+      const lapse = setTimeout(ended.resolve, TURN_MS);
+      try {
+        return await call();
+      } finally {
+        clearTimeout(lapse);
+      }
+    };
     const over: Promise<void> = Promise.all(earlier).then(async () => {
       begun.abort();
-      if (!ended.signal.aborted) await pause(TURN_MS, ended.signal);
+      await ended.promise;
       for (const stream of streams) if (this.#last.get(stream) === over) this.#last.delete(stream);
     });
     for (const stream of streams) this.#last.set(stream, over);
@@ -30,9 +42,9 @@ export class DecisionQueue {
         signal?.throwIfAborted();
         if (!begun.signal.aborted) throw new UnavailableError("Timed out behind this client's earlier decisions on the same streams");
       }
-      return await decide();
+      return await decide(timed);
     } finally {
-      ended.abort();
+      ended.resolve();
     }
   }
 }

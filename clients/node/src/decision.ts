@@ -2,7 +2,7 @@
 
 import type { AppendQueue } from './appends.js';
 import { type Calls, requireStream } from './calls.js';
-import type { DecisionQueue } from './decision-queue.js';
+import type { DecisionQueue, Timed } from './decision-queue.js';
 import type { Entry } from './entry.js';
 import { ConflictError, ErasedError } from './errors.js';
 import type { Appended, DecideAllOptions } from './options.js';
@@ -38,14 +38,15 @@ export class Decider<T> {
   async run(decision: DecisionOfAll<T>, queue: AppendQueue, decisions: DecisionQueue): Promise<Appended | undefined> {
     const { signal } = this.options;
     await queue.order.turnToSend({ signal, timeoutMs: this.#deadline - now() });
-    return decisions.inTurn([...this.#streams.keys()], this.#deadline, signal, () => this.#decideUntilStored(decision, queue));
+    return decisions.inTurn([...this.#streams.keys()], this.#deadline, signal, (timed) => this.#decideUntilStored(decision, queue, timed));
   }
 
-  async #decideUntilStored(decision: DecisionOfAll<T>, queue: AppendQueue): Promise<Appended | undefined> {
+  async #decideUntilStored(decision: DecisionOfAll<T>, queue: AppendQueue, timed: Timed): Promise<Appended | undefined> {
     const { signal } = this.options;
     for (let conflicts = 1; ; conflicts++) {
       const end = await this.#read();
-      const decided = (await decision(Object.fromEntries([...this.#streams].map(([stream, { entries }]) => [stream, [...entries]])))) ?? {};
+      const copies = Object.fromEntries([...this.#streams].map(([stream, { entries }]) => [stream, [...entries]]));
+      const decided = (await timed(() => decision(copies))) ?? {};
       if (Array.isArray(decided) && decided.length > 0) throw new TypeError('Expected an array of values for each stream, not one array');
       const values = membersOf(decided, 'A decision', "{ 'order-17': [value] }").flatMap(([stream, some]) => (some === null || some === undefined || some.length === 0 ? [] : [[stream, some] as const]));
       if (values.length === 0) return undefined;

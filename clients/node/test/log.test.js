@@ -247,7 +247,7 @@ test('decisions happen one after another', async () => {
   await Promise.all(numbers.map((i) => log.decideAll(i % 2 ? ['a', 'b'] : ['b', 'a'], count)));
 
   assert.deepEqual(await data(log.read('a')), numbers);
-  assert.ok(rounds < 75, `${rounds} rounds`); // a turn may lapse on a busy machine
+  assert.equal(rounds, numbers.length);
   await assert.rejects(log.append('a', 50, { expect: { a: 49 } }), ConflictError);
 });
 

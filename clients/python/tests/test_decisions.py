@@ -22,7 +22,7 @@ class Counter:
 
     def check(self, log: Log) -> None:
         assert [entry.data for entry in log.read("a")] == list(range(CALLS))
-        assert self.rounds < 1.5 * CALLS  # a turn may lapse on a busy machine
+        assert self.rounds == CALLS
 
 
 def test_threads_decide_one_after_another(log: Log) -> None:

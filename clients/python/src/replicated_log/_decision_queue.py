@@ -3,22 +3,27 @@
 import threading
 import time
 from collections import OrderedDict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from ._decisions import Decision
 from ._types import UnavailableError
 
 # The conditions of an append keep a decision correct, so a turn may lapse. Then a slow function, or one that waits for another
-# decision, holds up the others only briefly.
+# decision, holds up the others only briefly. Waiting for the log does not count, because conflicts would make a slow log slower.
 TURN_SECONDS = 1
 
 
 @dataclass(slots=True, eq=False)
 class _Place:
-    streams: Sequence[str]
+    decision: Decision
     wake: Callable[[], object]
-    lapses: float | None = None  # set when the turn begins
+    has_turn: bool = False
+
+    def lapses(self, now: float) -> float:
+        """The earliest time at which its turn can lapse."""
+        return (self.decision.called_at or now) + TURN_SECONDS
 
 
 class DecisionQueue:
@@ -29,15 +34,15 @@ class DecisionQueue:
         self._places: dict[str, OrderedDict[_Place, None]] = {}
 
     @contextmanager
-    def place(self, streams: Sequence[str], deadline: float, wake: Callable[[], object]) -> Iterator[Iterator[float]]:
+    def place(self, decision: Decision, wake: Callable[[], object]) -> Iterator[Iterator[float]]:
         """Gives the seconds of each wait before the turn, which lasts until the block ends. `wake` must cut a wait short."""
-        place = _Place(streams, wake)
+        place = _Place(decision, wake)
         try:
             with self._lock:
-                for stream in streams:
+                for stream in decision.streams:
                     self._places.setdefault(stream, OrderedDict())[place] = None
                 self._begin_if_first(place)
-            yield self._waits(place, deadline)
+            yield self._waits(place, decision.deadline)
         finally:
             self._leave(place)
 
@@ -47,18 +52,18 @@ class DecisionQueue:
             now = time.monotonic()
             with self._lock:
                 for first in self._firsts(place):
-                    if first is not place and first.lapses is not None and first.lapses <= now:
+                    if first is not place and first.lapses(now) <= now:
                         self._leave(first)
-                if place.lapses is not None:
+                if place.has_turn:
                     return
-                due = min(first.lapses or now + TURN_SECONDS for first in self._firsts(place))
+                due = min(first.lapses(now) for first in self._firsts(place))
             if now >= deadline:
                 raise UnavailableError("Timed out behind this client's earlier decisions on the same streams")
             yield min(due, deadline) - now
 
     def _leave(self, place: _Place) -> None:
         with self._lock:
-            for stream in place.streams:
+            for stream in place.decision.streams:
                 if place in (places := self._places.get(stream, OrderedDict())):
                     del places[place]
                     if not places:
@@ -67,10 +72,10 @@ class DecisionQueue:
                 self._begin_if_first(first)
 
     def _begin_if_first(self, place: _Place) -> None:
-        if place.lapses is None and self._firsts(place) == {place}:
-            place.lapses = time.monotonic() + TURN_SECONDS
+        if not place.has_turn and self._firsts(place) == {place}:
+            place.has_turn = True
             place.wake()
 
     def _firsts(self, place: _Place) -> set[_Place]:
         """The first place in the queue of each of its streams."""
-        return {next(iter(places)) for stream in place.streams if (places := self._places.get(stream))}
+        return {next(iter(places)) for stream in place.decision.streams if (places := self._places.get(stream))}

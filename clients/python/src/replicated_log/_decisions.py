@@ -24,6 +24,7 @@ class Decision:
         self.deadline = calls.deadline(timeout)
         self._entries: dict[str, list[Entry]] = {require_stream(stream): [] for stream in streams}
         self.streams = list(self._entries)
+        self.called_at: float | None = None  # while the function runs
         self._next = {stream: start.get(stream, 0) for stream in streams}  # from 0, a node refuses a trimmed stream
         self._witness = Witness()
 
@@ -40,7 +41,9 @@ class Decision:
         conflicts = 0
         while True:
             end = yield from self._read()
+            self.called_at = time.monotonic()
             values = by_stream((yield Call(decision, {stream: list(entries) for stream, entries in self._entries.items()})))
+            self.called_at = None
             if not isinstance(values, Mapping):
                 raise TypeError(f"Expected a list of values for each stream, not one {type(values).__name__}")
             messages = {stream: texts for stream, some in values.items() if (texts := self._calls.messages(some))}

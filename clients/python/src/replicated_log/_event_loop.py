@@ -124,7 +124,7 @@ class EventLoop:
     async def decide(self, ticket: Ticket, decision: Decision, steps: Steps[T]) -> T:
         async def behind_earlier_decisions(steps: Steps[T]) -> T:
             turn = asyncio.Event()
-            with self._decisions.place(decision.streams, decision.deadline, turn.set) as waits:
+            with self._decisions.place(decision, turn.set) as waits:
                 for seconds in waits:
                     with suppress(asyncio.TimeoutError):
                         await asyncio.wait_for(turn.wait(), seconds)

@@ -42,7 +42,7 @@ class Threads:
 
     def decide(self, decision: Decision, steps: Steps[T]) -> T:
         turn = threading.Event()
-        with self._decisions.place(decision.streams, decision.deadline, turn.set) as waits:
+        with self._decisions.place(decision, turn.set) as waits:
             for seconds in waits:
                 turn.wait(seconds)
             return self.run(steps)

@@ -36,6 +36,10 @@ final class Decision {
     private final Map<String, Long> next = new HashMap<>();
 
     private final CompletableFuture<Optional<Appended>> result = new CompletableFuture<>();
+
+    /** Completes when the next decision on these streams may begin. */
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
     private String logId = "";
     private Position last = Position.START;
 
@@ -69,9 +73,8 @@ final class Decision {
 
     /** Decides on the calling thread. */
     Optional<Appended> run(Deadline deadline) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
         try {
-            deadline.read(() -> turn(ended));
+            deadline.read(this::turn);
             return decideUntilStored(deadline);
         } finally {
             ended.complete(null);
@@ -84,7 +87,7 @@ final class Decision {
         decideUntilStored(deadline);
     }
 
-    private CompletableFuture<Void> turn(CompletableFuture<Void> ended) {
+    private CompletableFuture<Void> turn() {
         return CompletableFuture.allOf(writer.turn(), reader.turnToDecide(entries.keySet(), ended));
     }
 
@@ -110,7 +113,8 @@ final class Decision {
     CompletionStage<Optional<Appended>> start() {
         CompletionStage<Optional<Appended>> stage = reader.stage(result);
         given = stage.toCompletableFuture();
-        turn(result.handle((any, failure) -> null)).thenRun(this::proceed).exceptionally(this::fail);
+        result.whenComplete((_, _) -> ended.complete(null));
+        turn().thenRun(this::proceed).exceptionally(this::fail);
         return stage;
     }
 
@@ -170,7 +174,7 @@ final class Decision {
     private Optional<AtomicAppend> decide() {
         Map<String, List<FeedEvent.Entry>> copies = new LinkedHashMap<>();
         entries.forEach((stream, all) -> copies.put(stream, List.copyOf(all)));
-        AtomicAppend append = decision.apply(copies);
+        AtomicAppend append = reader.decisions().call(() -> decision.apply(copies), ended);
         if (append.messageCount() == 0) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import java.util.function.Supplier;
 import io.replicatedlog.client.internal.threads.Time;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
  * meet a conflict. A decision queues for all its streams in one step, so no two can wait for each other.
  *
  * <p>The conditions of an append keep a decision correct, so a turn may lapse. Then a slow function, or one that waits for another
- * decision, holds up the others only briefly. Thread-safe: guarded by its own monitor, under which no decision starts.
+ * decision, holds up the others only briefly. Waiting for the log does not count, because conflicts would make a slow log slower.
+ *
+ * <p>Thread-safe: guarded by its own monitor, under which no decision starts.
  */
 final class DecisionQueue {
 
@@ -40,14 +43,18 @@ final class DecisionQueue {
                     .toArray(CompletableFuture<?>[]::new));
         }
         over.thenRun(() -> forget(streams, over));
-        turn.thenRun(() -> {
-            Runnable cancelLapse = time.after(TURN_MS, () -> over.complete(null));
-            ended.thenRun(() -> {
-                cancelLapse.run();
-                time.after(0, () -> over.complete(null)); // a long row could overflow this stack
-            });
-        });
+        turn.runAfterBoth(ended, () -> time.after(0, () -> over.complete(null))); // a long row could overflow this stack
         return turn;
+    }
+
+    /** Calls the function of a decision, and ends its turn if that takes too long. */
+    <T> T call(Supplier<T> function, CompletableFuture<Void> ended) {
+        Runnable cancelLapse = time.after(TURN_MS, () -> ended.complete(null));
+        try {
+            return function.get();
+        } finally {
+            cancelLapse.run();
+        }
     }
 
     private synchronized void forget(Set<String> streams, CompletableFuture<?> over) {

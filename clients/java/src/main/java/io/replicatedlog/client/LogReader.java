@@ -106,6 +106,10 @@ final class LogReader {
         return turn;
     }
 
+    DecisionQueue decisions() {
+        return decisions;
+    }
+
     void passed(Position entry) {
         witness.accept(entry);
     }

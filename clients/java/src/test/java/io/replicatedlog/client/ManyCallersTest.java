@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import java.util.Set;
 import static io.replicatedlog.client.ReadPermits.MAX_READS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,12 +92,25 @@ class ManyCallersTest {
     }
 
     @Test
-    void shouldLetTheTurnOfASlowDecisionLapse() {
+    void shouldKeepATurnWhileTheLogIsSlow() {
         decide(1, "a");
         decide(2, "a");
-        assertThat(sent()).hasSize(1);
 
         nodes.advance(DecisionQueue.TURN_MS);
+
+        assertThat(sent()).hasSize(1);
+    }
+
+    @Test
+    void shouldLetTheTurnOfASlowFunctionLapse() {
+        new Decision(writer, reader, List.of("a"), new DecideOptions(), _ -> {
+                    nodes.advance(DecisionQueue.TURN_MS);
+                    respondWithEmptyStreams();
+                    return new AtomicAppend();
+                })
+                .start();
+        decide(2, "a");
+
         respondWithEmptyStreams();
 
         assertThat(decided).containsExactly(2);
@@ -105,6 +119,7 @@ class ManyCallersTest {
     @Test
     void shouldNotLetADecisionWaitBeyondItsTimeout() {
         List<CompletableFuture<?>> decisions = new ArrayList<>();
+        reader.turnToDecide(Set.of("a"), new CompletableFuture<>());
         IntStream.range(0, 100).forEach(number -> decisions.add(decide(number, "a")));
 
         nodes.advance(TIMEOUT_MS);
