@@ -1,11 +1,11 @@
 package io.replicatedlog.client;
 
-import java.util.function.Supplier;
 import io.replicatedlog.client.internal.threads.Time;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Lets a client's decisions on a stream run one after the other, in the order of their calls. Of those that ran at once, all but one would
@@ -43,7 +43,8 @@ final class DecisionQueue {
                     .toArray(CompletableFuture<?>[]::new));
         }
         over.thenRun(() -> forget(streams, over));
-        turn.runAfterBoth(ended, () -> time.after(0, () -> over.complete(null))); // a long row could overflow this stack
+        turn.runAfterBoth(
+                ended, () -> time.after(0, () -> over.complete(null))); // a long row could overflow this stack
         return turn;
     }
 

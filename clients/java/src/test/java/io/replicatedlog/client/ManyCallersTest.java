@@ -1,6 +1,5 @@
 package io.replicatedlog.client;
 
-import java.util.Set;
 import static io.replicatedlog.client.ReadPermits.MAX_READS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
