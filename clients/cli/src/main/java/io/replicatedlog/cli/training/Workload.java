@@ -50,6 +50,7 @@ final class Workload implements AutoCloseable {
             "/api/v1/entries?from=0&limit=5&where=type=paid",
             "/api/v1/entries?prefix=order-&from=0&limit=20",
             "/api/v1/streams/order-3?limit=20",
+            "/api/v1/streams/order-3?limit=20&level=linearizable",
             "/api/v1/streams?limit=20",
             "/api/v1/consumers",
             "/api/v1/cluster",
