@@ -153,7 +153,7 @@ if [ -n "${NODE_JAR-}" ]; then
   . "$SERVER_CONFIG_DIR/aot-cache.sh"
   node_cache=$(aot_cache "$NODE_JAR" node "$JVM_ARGS")
   [ -n "$node_cache" ] || [ ! -e "${NODE_JAR%.jar}.node.aot" ] ||
-    echo "The node starts without its AOT cache, which is damaged, is not trusted, or conflicts with an option of Java" >&2
+    echo "The node starts without its AOT cache, which is stale, damaged or not trusted, or conflicts with an option of Java" >&2
 fi
 # A cache knows which methods are busy. Searching compiler.commands as well would then double the time of a start.
 if [ -n "$node_cache" ] && link_installation; then

@@ -35,7 +35,7 @@ class AotCacheTest {
         jar = Files.createFile(folder.resolve("log.jar"));
         cache = Files.createFile(folder.resolve("log.node.aot"));
         Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
-        Files.writeString(Path.of(cache + ".cksum"), "4294967295 0\n"); // of an empty file
+        Files.writeString(Path.of(cache + ".cksum"), "4294967295 0 4294967295 0\n"); // of two empty files
         environment.put("NODE_JAR", jar.toString());
     }
 
@@ -61,6 +61,13 @@ class AotCacheTest {
     @Test
     void shouldStartWithoutACacheThatHasChanged() throws IOException {
         Files.writeString(cache, "damage");
+
+        assertHasNoCache();
+    }
+
+    @Test
+    void shouldStartWithoutTheCacheOfAnEarlierJar() throws IOException {
+        Files.writeString(jar, "another release");
 
         assertHasNoCache();
     }

@@ -13,9 +13,10 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -150,11 +151,14 @@ class TrainedCachesIT {
         assertThat(folder.resolve("gc.log")).content().contains("Using ");
     }
 
+    /** Java itself would accept the node's cache, because the server's launcher is unchanged. */
     @Test
-    void shouldRunCommandsQuietlyAfterTheJarHasChanged() throws IOException {
-        Files.setLastModifiedTime(folder.resolve(JAR), FileTime.fromMillis(0));
+    void shouldWorkWithoutTheCachesOfAnEarlierJar() throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(folder.resolve(JAR))) {
+            Files.writeString(jar.getPath("wlp/NOTICES"), "another release");
+        }
 
-        assertThat(launch("--version").output()).matches("replicated-log \\S+\n");
+        assertThat(logOfANodeWithoutItsCache()).contains("starts without its AOT cache");
     }
 
     @Test

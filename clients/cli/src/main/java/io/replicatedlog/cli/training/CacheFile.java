@@ -34,15 +34,24 @@ record CacheFile(Path jar, String kind) {
         }
     }
 
-    /** Stores the cache, and beside it the output of the program that checks it before each use. */
-    void replaceWith(Path made) throws IOException, InterruptedException {
-        Path checksum = made.resolveSibling("checksum");
-        Process cksum = new ProcessBuilder("cksum")
-                .redirectInput(made.toFile())
+    /**
+     * Stores the cache, and beside it the checksums that are compared before each use.
+     *
+     * @param installation the server's folder, which has the script for that
+     */
+    void replaceWith(Path made, Path installation) throws IOException, InterruptedException {
+        Path checksum = made.resolveSibling("checksums");
+        Process shell = new ProcessBuilder(
+                        "/bin/sh",
+                        "-c",
+                        ". \"$0\" && aot_checksums \"$@\"",
+                        installation + "/usr/servers/replicated-log/aot-cache.sh",
+                        jar.toString(),
+                        made.toString())
                 .redirectOutput(checksum.toFile())
                 .start();
-        if (cksum.waitFor() != 0) {
-            throw new IOException("cksum cannot read " + made);
+        if (shell.waitFor() != 0 || !Files.readString(checksum).matches("(\\d+\\s+){4}")) {
+            throw new IOException("Cannot compute the checksums of the caches with tail and cksum");
         }
         replace(path(), made);
         replace(Path.of(path() + ".cksum"), checksum);

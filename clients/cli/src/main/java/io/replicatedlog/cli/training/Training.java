@@ -65,8 +65,8 @@ public final class Training implements AutoCloseable {
         progress.accept("Writing the caches");
         start(cluster, cluster.recorded(), PORTABLE + " -XX:AOTMode=create -XX:AOTCache=../../node.aot" + recording)
                 .awaitSuccess();
-        ofNodes.replaceWith(work.resolve("node.aot"));
-        ofCommands.replaceWith(work.resolve("commands.aot"));
+        ofNodes.replaceWith(work.resolve("node.aot"), ProgramFiles.installation(work));
+        ofCommands.replaceWith(work.resolve("commands.aot"), ProgramFiles.installation(work));
         return List.of(ofNodes.path(), ofCommands.path());
     }
 
