@@ -17,8 +17,10 @@ import java.util.Queue;
  */
 final class PrefixOffsets {
 
-    /** The number of a stream's offsets that are fetched at once. */
+    /** The number of a stream's offsets that are fetched at once, unless all streams together would then exceed the other limit. */
     private static final int AT_ONCE = 100;
+
+    private static final int MAX_OFFSETS = 20_000;
 
     private final StreamIndex index;
 
@@ -96,7 +98,8 @@ final class PrefixOffsets {
                 return;
             }
         }
-        long[] more = index.ask(end, runs -> runs.between(position.name(), from, end, AT_ONCE));
+        int most = Math.min(AT_ONCE, MAX_OFFSETS / (positions.size() + 1));
+        long[] more = index.ask(end, runs -> runs.between(position.name(), from, end, most));
         if (more.length > 0) {
             positions.add(new Position(position.name(), more, 0));
         }
