@@ -1,5 +1,5 @@
 import { UnavailableError } from './errors.js';
-import { MAX_TIMER_MS, now, pause } from './time.js';
+import { clearTimeout, MAX_TIMER_MS, now, pause, setTimeout } from './time.js';
 
 /**
  * The conditions of an append keep a decision correct, so a turn may lapse. Then a slow function, or one that waits for another

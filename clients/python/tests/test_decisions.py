@@ -1,6 +1,7 @@
 """One client's decisions on a stream take turns."""
 
 import asyncio
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -53,6 +54,17 @@ def test_a_function_may_decide_on_its_own_stream(log: Log) -> None:
         if not entries:
             log.decide("a", lambda _: ["inner"])
         return ["outer"]
+
+    log.decide("a", outer)
+
+    assert [entry.data for entry in log.read("a")] == ["inner", "outer"]
+
+
+def test_a_generator_may_decide_on_its_own_stream(log: Log) -> None:
+    def outer(entries: list[Entry]) -> Iterator[str]:
+        if not entries:
+            log.decide("a", lambda _: ["inner"], timeout=10)
+        yield "outer"
 
     log.decide("a", outer)
 

@@ -43,10 +43,10 @@ class Decision:
             end = yield from self._read()
             self.called_at = time.monotonic()
             values = by_stream((yield Call(decision, {stream: list(entries) for stream, entries in self._entries.items()})))
-            self.called_at = None
             if not isinstance(values, Mapping):
                 raise TypeError(f"Expected a list of values for each stream, not one {type(values).__name__}")
             messages = {stream: texts for stream, some in values.items() if (texts := self._calls.messages(some))}
+            self.called_at = None  # only now has a generator run
             if not messages:
                 return None
             expect, left = dict.fromkeys(self._entries, end), self.deadline - time.monotonic()

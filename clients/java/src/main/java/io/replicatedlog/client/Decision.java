@@ -40,6 +40,7 @@ final class Decision {
     /** Completes when the next decision on these streams may begin. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
+    private DecisionQueue queue;
     private String logId = "";
     private Position last = Position.START;
 
@@ -62,6 +63,7 @@ final class Decision {
         }
         this.writer = writer;
         this.reader = reader;
+        this.queue = reader.decisions();
         this.acceptsErased = options.acceptsErased();
         this.decision = decision;
         this.isLate = reader.timeOut();
@@ -73,6 +75,7 @@ final class Decision {
 
     /** Decides on the calling thread. */
     Optional<Appended> run(Deadline deadline) {
+        queue = reader.blockingDecisions();
         try {
             deadline.read(this::turn);
             return decideUntilStored(deadline);
@@ -88,7 +91,7 @@ final class Decision {
     }
 
     private CompletableFuture<Void> turn() {
-        return CompletableFuture.allOf(writer.turn(), reader.turnToDecide(entries.keySet(), ended));
+        return CompletableFuture.allOf(writer.turn(), reader.turnToDecide(queue, entries.keySet(), ended));
     }
 
     private Optional<Appended> decideUntilStored(Deadline deadline) {
@@ -174,7 +177,7 @@ final class Decision {
     private Optional<AtomicAppend> decide() {
         Map<String, List<FeedEvent.Entry>> copies = new LinkedHashMap<>();
         entries.forEach((stream, all) -> copies.put(stream, List.copyOf(all)));
-        AtomicAppend append = reader.decisions().call(() -> decision.apply(copies), ended);
+        AtomicAppend append = queue.call(() -> decision.apply(copies), ended);
         if (append.messageCount() == 0) {
             return Optional.empty();
         }

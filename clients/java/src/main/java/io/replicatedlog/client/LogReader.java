@@ -38,6 +38,9 @@ final class LogReader {
     private final ReadPermits permits;
     private final DecisionQueue decisions;
 
+    /** Apart from the others, which need the application's executor to finish. A blocking call may occupy that. */
+    private final DecisionQueue blockingDecisions;
+
     /**
      * @param nodes the nodes for reads. Appends have their own route, which leads to the primary
      * @param completions creates an independent queue of callbacks for each read and each subscriber
@@ -58,6 +61,7 @@ final class LogReader {
         this.isClosed = new AtomicBoolean();
         this.permits = new ReadPermits(nodes.time());
         this.decisions = new DecisionQueue(nodes.time());
+        this.blockingDecisions = new DecisionQueue(nodes.time());
     }
 
     private LogReader(LogReader other, long timeoutMs) {
@@ -70,6 +74,7 @@ final class LogReader {
         this.isClosed = other.isClosed;
         this.permits = other.permits;
         this.decisions = other.decisions;
+        this.blockingDecisions = other.blockingDecisions;
     }
 
     /** Returns a reader that is closed together with this one. */
@@ -92,8 +97,8 @@ final class LogReader {
     }
 
     /** As {@link DecisionQueue#enter}, but the wait also ends at the close, and fails at the time-out. */
-    CompletableFuture<Void> turnToDecide(Set<String> streams, CompletableFuture<Void> ended) {
-        CompletableFuture<Void> turn = decisions.enter(streams, ended).copy();
+    CompletableFuture<Void> turnToDecide(DecisionQueue queue, Set<String> streams, CompletableFuture<Void> ended) {
+        CompletableFuture<Void> turn = queue.enter(streams, ended).copy();
         if (!turn.isDone()) {
             String why = "Timed out behind this client's earlier decisions on the same streams";
             Runnable cancelTimeout = nodes.time()
@@ -108,6 +113,10 @@ final class LogReader {
 
     DecisionQueue decisions() {
         return decisions;
+    }
+
+    DecisionQueue blockingDecisions() {
+        return blockingDecisions;
     }
 
     void passed(Position entry) {

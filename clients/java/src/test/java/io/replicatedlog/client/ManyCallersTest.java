@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import static io.replicatedlog.client.ReadPermits.MAX_READS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.internal.http.NodeRequest;
@@ -119,7 +120,7 @@ class ManyCallersTest {
     @Test
     void shouldNotLetADecisionWaitBeyondItsTimeout() {
         List<CompletableFuture<?>> decisions = new ArrayList<>();
-        reader.turnToDecide(Set.of("a"), new CompletableFuture<>());
+        reader.turnToDecide(reader.decisions(), Set.of("a"), new CompletableFuture<>());
         IntStream.range(0, 100).forEach(number -> decisions.add(decide(number, "a")));
 
         nodes.advance(TIMEOUT_MS);
@@ -127,6 +128,18 @@ class ManyCallersTest {
         assertThat(decisions.getLast().exceptionNow())
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("earlier decisions");
+    }
+
+    /** The earlier one may wait for the very thread that blocks. */
+    @Test
+    void shouldNotQueueABlockingDecisionBehindAnAsynchronousOne() {
+        decide(1, "a");
+        assertThat(sent()).hasSize(1);
+        Decision blocking = new Decision(writer, reader, List.of("a"), new DecideOptions(), _ -> new AtomicAppend());
+
+        assertThatThrownBy(() -> blocking.run(new Deadline(1_000))).isInstanceOf(UnavailableException.class);
+
+        assertThat(sent()).as("its read, to which nobody has responded").hasSize(1);
     }
 
     private List<CompletableFuture<Reply>> reads(int count) {
