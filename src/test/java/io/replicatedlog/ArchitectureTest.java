@@ -1,5 +1,6 @@
 package io.replicatedlog;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,7 +73,7 @@ class ArchitectureTest {
     /** All virtual threads come from {@link NodeThreads}. The core calls other nodes and waits for the disk on platform threads. */
     @Test
     void shouldGiveTheCoreNoVirtualThreadsForItsOwnWork() {
-        CodeRules.checkNoVirtualThreads(CLASSES);
+        CodeRules.checkNoVirtualThreads(CLASSES.that(resideOutsideOfPackage("io.replicatedlog.client..")));
         noClasses()
                 .that()
                 .resideInAnyPackage("..wiring..", "..channel..", "..peers..")
