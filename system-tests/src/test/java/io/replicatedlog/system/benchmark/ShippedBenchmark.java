@@ -158,19 +158,23 @@ class ShippedBenchmark {
         awaitAppend(nodes, leader, 100);
     }
 
-    /** Each release gets its load alone. Then all take turns, because the speed of a machine drifts. */
+    /** The releases take turns, also while they warm up: the speed of a machine drifts, and a node compiles while it is idle. */
     @Test
     void shouldMeasureWarmNodes() throws Exception {
         Map<String, Map<String, DoubleSupplier>> works = new LinkedHashMap<>();
-        try (ShippedCluster last = new ShippedCluster(lastJar(), false)) {
-            works.put(LAST, warmed(last));
-            try (ShippedCluster present = new ShippedCluster(trainedJar(), false)) {
-                works.put(PRESENT, warmed(present));
-                try (EtcdCluster etcd = new EtcdCluster()) {
-                    etcd.awaitPuts();
-                    works.put(ETCD, appends(etcd));
-                    IntStream.range(0, ROUNDS).forEach(round -> takeTurns(works));
-                }
+        try (ShippedCluster present = new ShippedCluster(trainedJar(), false);
+                ShippedCluster last = new ShippedCluster(lastJar(), false)) {
+            works.put(LAST, kindsOfWork(last));
+            works.put(PRESENT, kindsOfWork(present));
+            long endNs = System.nanoTime()
+                    + Duration.ofMinutes(MINUTES).multipliedBy(works.size()).toNanos();
+            while (System.nanoTime() < endNs) {
+                works.values().forEach(work -> work.values().forEach(DoubleSupplier::getAsDouble));
+            }
+            try (EtcdCluster etcd = new EtcdCluster()) {
+                etcd.awaitPuts();
+                works.put(ETCD, appends(etcd));
+                IntStream.range(0, ROUNDS).forEach(round -> takeTurns(works));
             }
         }
     }
@@ -192,9 +196,8 @@ class ShippedBenchmark {
         return work;
     }
 
-    /** Loads the nodes with each kind of work, and returns these by their rows. */
-    private static Map<String, DoubleSupplier> warmed(ShippedCluster nodes) {
-        long endNs = System.nanoTime() + Duration.ofMinutes(MINUTES).toNanos();
+    /** Stores the events for the reads, and returns each kind of work by its row. */
+    private static Map<String, DoubleSupplier> kindsOfWork(ShippedCluster nodes) {
         awaitAppend(nodes, 0, 100);
         String batch = events();
         LogClient writer = new LogClient(nodes.url(nodes.leader()));
@@ -211,11 +214,6 @@ class ShippedBenchmark {
         work.put("warm, a subscriber catching up, entries/s", () -> subscribe(nodes, first));
         work.put("warm, a search, entries/s", () -> read(nodes, range + "&where=type=refunded", EVENTS / 100));
         work.put("warm, a search that parses each entry, entries/s", () -> read(nodes, range + "&where=type=card", 0));
-        while (System.nanoTime() < endNs) {
-            work.values().forEach(DoubleSupplier::getAsDouble);
-            nodes.rate(1, STEP_S);
-            nodes.rate(MANY, STEP_S);
-        }
         return work;
     }
 
