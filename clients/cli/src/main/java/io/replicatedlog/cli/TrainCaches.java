@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "train",
         description = "Make Java's AOT caches beside the jar, which speed up new nodes and commands."
-                + " Runs two scratch nodes for a minute or two.")
+                + " Runs two scratch nodes for a few minutes.")
 final class TrainCaches implements Callable<Integer> {
 
     private static final Duration CLEAN_UP = Duration.ofSeconds(30);
