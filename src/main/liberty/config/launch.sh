@@ -125,6 +125,7 @@ fi
 # The JDK's own security file wins over -Dsun.net.inetaddr.negative.ttl, and jvm.options cannot name a file beside itself.
 # The server's script expands the variable.
 JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_ARGS-}"
+JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
 
 # A request runs through so much code that the processor often misses its cache of page addresses. Huge pages avoid that.
 # Java would warn if the system has none. On some ARM kernels they have 32 or 512 MiB, which would waste too much memory.
@@ -155,11 +156,9 @@ if [ -n "${NODE_JAR-}" ]; then
   [ -n "$node_cache" ] || [ ! -e "${NODE_JAR%.jar}.node.aot" ] ||
     echo "The node starts without its AOT cache, which is stale, damaged or not trusted, or conflicts with an option of Java" >&2
 fi
-# A cache knows which methods are busy. Searching compiler.commands as well would then double the time of a start.
+# Java would compile a node by the profiles of its training, and that code stays a sixth slower than code from the node's own load.
 if [ -n "$node_cache" ] && link_installation; then
-  JVM_ARGS="-XX:AOTCache=\"\$node_cache\" $JVM_ARGS"
-else
-  JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
+  JVM_ARGS="-XX:AOTCache=\"\$node_cache\" -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining $JVM_ARGS"
 fi
 case $JVM_ARGS in *-XX:AOTConfiguration=*) link_installation ;; esac
 
