@@ -137,6 +137,18 @@ tests:
         eval_time: 30m
         exp_samples: [{labels: '{instance="stuck"}', value: 1}]
 
+  - name: a change of the rules waits, and only the primary says so
+    interval: 1m
+    input_series:
+      - {series: 'replicatedlog_waiting_rule_changes{instance="a"}', values: 0 1 1}
+      - {series: 'replicatedlog_waiting_rule_changes{instance="b"}', values: 0 1 1}
+      - {series: 'replicatedlog_primary{instance="a"}', values: 1x2}
+      - {series: 'replicatedlog_primary{instance="b"}', values: 0x2}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ReplicatedLogRuleChangeWaiting", alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
+
   - name: a secondary has other rules, and the keys of another differ for a minute at a time
     interval: 1m
     input_series:

@@ -241,6 +241,13 @@ groups:
           summary: "{{ $labels.instance }} still has erased messages in its files"
           description: "Check that its disk works, and has room for one more file: docs/compliance/gdpr-erasure.md#when-the-bytes-are-gone"
 
+      - alert: ReplicatedLogRuleChangeWaiting
+        expr: replicatedlog_waiting_rule_changes > 0 and replicatedlog_primary == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A change of the rules at {{ $labels.instance }} will lift a protection or delete more"
+          description: "List it with the command rules, and cancel it unless you know it: docs/operate/rules.md#changes-that-wait"
+
       - alert: ReplicatedLogRulesDiffer
         expr: replicatedlog_secondary_other_rules == 1
         for: 10m

@@ -1206,6 +1206,62 @@ paths:
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
+  /api/v1/rules:
+    get:
+      tags: [Log]
+      operationId: listRules
+      summary: List the rules
+      description: >-
+        The holds, protections, expiry, retention and revocations of the log, and the changes that wait. A token with limited
+        roles sees only the rules for its streams and for the whole log. Any node forwards this request to the primary.
+      responses:
+        "200":
+          description: The committed rules, with the primary's settings
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Rules" }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+    post:
+      tags: [Log]
+      operationId: changeRules
+      summary: Change the rules
+      description: >-
+        Adds or removes rules of one kind, or cancels a waiting change. A change that protects more applies once it is committed.
+        One that lifts a protection or deletes more waits for replicatedlog.rules-wait. Any node forwards this request to the primary.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/RulesChange" }
+            examples:
+              a preview of a hold:
+                value: { add: ["hold acme:*"], reason: case 4711, dryRun: true }
+      responses:
+        "200":
+          description: What has become of the change, or would in a dry run
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/RulesChanged" }
+              examples:
+                a preview of a hold:
+                  value: { state: applied, rules: ["hold acme:*"], cancelled: [], deletes: { expired: 0, trimmed: 0, complete: true } }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+        "507": { $ref: "#/components/responses/problem" }
+
   /api/v1/trim:
     post:
       tags: [Log]
@@ -1213,7 +1269,7 @@ paths:
       summary: Trim the log
       description: >-
         Deletes all entries below an offset, on the primary before it responds and on the other nodes soon after. You get 409
-        unless the entries are committed and older than replicatedlog.keep. Without force, you also get it for protected
+        unless the entries are committed, older than the rule keep, and not held. Without force, you also get it for protected
         entries, and for those that a consumer has not read. Any node forwards this request to the primary.
       requestBody:
         required: true
@@ -1243,7 +1299,7 @@ paths:
                   protect:
                     type: array
                     items: { type: string }
-                    description: The replicatedlog.protect rules that cover any of these entries
+                    description: The protections that cover any of these entries
                   consumers:
                     type: array
                     items: { type: string }
@@ -1254,7 +1310,7 @@ paths:
                   recorded:
                     type: integer
                     format: int64
-                    description: The offset of this trim's entry in the stream log:trims; only with replicatedlog.keep
+                    description: The offset of this trim's entry in the stream log:trims; only with the rule keep
               examples:
                 a hundred:
                   value: { start: 100, entries: 100, protect: [], consumers: [], complete: true }
@@ -2388,18 +2444,19 @@ components:
         protect:
           type: array
           items: { type: string }
-          description: The names and prefixes of the streams that this node protects as the primary
+          description: The names and prefixes of the protected streams; at most 100
         expire:
           type: array
           items: { type: string }
-          description: This node's expiry rules, each as STREAMS=AGE
+          description: The expiry rules in effect, each as STREAMS=AGE; at most 100
         rulesFiltered:
           type: boolean
           description: Present if all roles of the token are limited. Then protect and expire list only the rules that cover any of its streams
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string
-          description: This node's minimum age of entries, such as 90d or forever; absent without one
+          description: The minimum age of entries, such as 90d or forever; absent without one
+        rules: { $ref: "#/components/schemas/RulesSummary" }
         createLog:
           type: boolean
           description: False if this node never bootstraps an empty log
@@ -2626,22 +2683,205 @@ components:
         protect:
           type: array
           items: { type: string }
-          description: The names and prefixes of the streams that this node protects as the primary
+          description: The names and prefixes of the protected streams; at most 100
         expire:
           type: array
           items: { type: string }
-          description: This node's expiry rules, each as STREAMS=AGE
+          description: The expiry rules in effect, each as STREAMS=AGE; at most 100
         rulesFiltered:
           type: boolean
           description: Present if all roles of the token are limited. Then protect and expire list only the rules that cover any of its streams
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string
-          description: This node's minimum age of entries, such as 90d or forever; absent without one
+          description: The minimum age of entries, such as 90d or forever; absent without one
+        rules: { $ref: "#/components/schemas/RulesSummary" }
         createLog:
           type: boolean
           description: False if this node never bootstraps an empty log
         caller: { $ref: "#/components/schemas/Caller" }
+
+    Rules:
+      type: object
+      description: The rules of the log
+      required: [rules, waiting, waitAge]
+      properties:
+        rules:
+          type: array
+          items: { $ref: "#/components/schemas/Rule" }
+          description: The rules, by kind and streams
+        waiting:
+          type: array
+          items: { $ref: "#/components/schemas/WaitingChange" }
+          description: The changes that wait, the oldest first
+        waitAge:
+          type: string
+          description: The primary's replicatedlog.rules-wait
+        rulesFiltered:
+          type: boolean
+          description: Present if all roles of the token are limited. It then sees no revocation, author or reason
+
+    Rule:
+      type: object
+      description: A rule of the log, or a setting of the primary that differs from the log
+      required: [rule, setting]
+      properties:
+        rule:
+          type: string
+          description: As you would add it
+          examples: [expire mail-* 90d]
+        setting:
+          type: boolean
+          description: Whether it comes from the settings of a node
+        offset:
+          type: integer
+          format: int64
+          description: Of the entry that has added it; absent for a setting that the log has not recorded
+        at:
+          type: string
+          format: date-time
+          description: The time of that entry
+        by:
+          type: string
+          description: The name of the token that has added it
+        reason:
+          type: string
+          description: As given with the change
+        note:
+          type: string
+          description: How the settings and the log disagree about it; absent if they agree
+
+    WaitingChange:
+      type: object
+      description: A change that lifts a protection or deletes more, and has not taken effect yet
+      required: [offset, action, rules, count, at, remainingSeconds]
+      properties:
+        offset:
+          type: integer
+          format: int64
+          description: Of its entry; send it to cancel the change
+        action:
+          type: string
+          enum: [add, remove]
+          description: What it does with its rules
+        rules:
+          type: array
+          items: { type: string }
+          description: Its rules; in the state of the cluster, only the first
+        count:
+          type: integer
+          format: int32
+          description: The number of its rules
+        at:
+          type: string
+          format: date-time
+          description: The time of its entry
+        by:
+          type: string
+          description: The name of the token that has made it
+        reason:
+          type: string
+          description: As given with the change
+        remainingSeconds:
+          type: integer
+          format: int64
+          description: The rest of its wait
+        obstacle:
+          type: string
+          description: What else it waits for; absent for nothing
+
+    RulesSummary:
+      type: object
+      description: Up to 100 holds, waiting changes and notes; absent if there are none
+      required: [holds, waiting, notes, omitted]
+      properties:
+        holds:
+          type: array
+          items: { type: string }
+          description: The names and prefixes of the held streams
+        waiting:
+          type: array
+          items: { $ref: "#/components/schemas/WaitingChange" }
+          description: The changes that wait, the oldest first
+        notes:
+          type: array
+          items: { type: string }
+          description: Where this node's settings and the log disagree
+        omitted:
+          type: integer
+          format: int64
+          description: The number of items that these lists, protect and expire omit
+
+    RulesChange:
+      type: object
+      description: One of add, remove and cancel
+      properties:
+        add:
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items: { type: string }
+          description: >-
+            Rules of one kind: hold STREAMS, protect STREAMS, keep AGE, expire STREAMS AGE, retention AGE, retention-bytes BYTES or
+            revoke TOKEN. Each replaces the rule of its kind for the same streams
+        remove:
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items: { type: string }
+          description: Rules of one kind, with or without their age
+        cancel:
+          type: integer
+          format: int64
+          description: The offset of a waiting change
+        reason:
+          type: string
+          description: One line of at most 200 bytes, which is never erased
+        dryRun:
+          type: boolean
+          description: Only check the change, and count what it would delete
+
+    RulesChanged:
+      type: object
+      description: The outcome of a change
+      required: [state, rules, cancelled]
+      properties:
+        state:
+          type: string
+          enum: [applied, waiting, unchanged, cancelled]
+          description: Whether the change is in effect, waits, or was not needed
+        rules:
+          type: array
+          items: { type: string }
+          description: The rules of the request, with the id in place of a whole token
+        offset:
+          type: integer
+          format: int64
+          description: Of the change's entry
+        remainingSeconds:
+          type: integer
+          format: int64
+          description: The rest of its wait
+        cancelled:
+          type: array
+          items: { type: integer, format: int64 }
+          description: The waiting changes that this request has ended
+        deletes:
+          type: object
+          description: What would be due for deletion if the change applied now; absent for a new protection
+          required: [expired, trimmed, complete]
+          properties:
+            expired:
+              type: integer
+              format: int64
+              description: The messages of its streams that have reached their expiry
+            trimmed:
+              type: integer
+              format: int64
+              description: The entries that retention would trim
+            complete:
+              type: boolean
+              description: False if the count ended early
 
     Retention:
       type: object
@@ -2821,6 +3061,7 @@ components:
             - urn:replicated-log:problem:cannot-lead
             - urn:replicated-log:problem:beyond-committed
             - urn:replicated-log:problem:cannot-trim
+            - urn:replicated-log:problem:cannot-change-rules
             - urn:replicated-log:problem:cannot-erase
             - urn:replicated-log:problem:nothing-to-erase
             - urn:replicated-log:problem:cannot-change-consumer

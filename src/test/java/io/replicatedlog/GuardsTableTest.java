@@ -69,6 +69,12 @@ class GuardsTableTest {
                             NONE,
                             "RevertedDirectoryTest#shouldBeginANewLogAndKeepTheEarlierIdentityThroughARepeat")),
             Map.entry(
+                    "rules",
+                    List.of(
+                            "RulingNodeTest#shouldLetOnlyAChangeWaitThatDeletesMore",
+                            "RulesIT#shouldPreviewAChangeAndShowItUntilItIsCancelled",
+                            "RulingNodeTest#shouldRecordAChangeWithItsAuthorAndReasonAndNeverEraseIt")),
+            Map.entry(
                     "replicatedlog.retention",
                     List.of(
                             "KeepingNodeTest#shouldKeepYoungEntriesBeyondTheRetainedSize",

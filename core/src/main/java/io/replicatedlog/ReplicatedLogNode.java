@@ -23,6 +23,12 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.policy.LoggedRules;
+import io.replicatedlog.policy.MemberRules;
+import io.replicatedlog.policy.Policy;
+import io.replicatedlog.policy.RuleRequests;
+import io.replicatedlog.policy.RuleUpkeep;
+import io.replicatedlog.policy.RulesWriter;
 import io.replicatedlog.primary.Admission;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
@@ -45,9 +51,10 @@ import io.replicatedlog.reading.ReplacedLogDetector;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.reading.WholeLog;
-import io.replicatedlog.retention.MinimumAge;
 import io.replicatedlog.retention.Retention;
+import io.replicatedlog.retention.TrimGuards;
 import io.replicatedlog.retention.TrimRequests;
+import io.replicatedlog.rulebook.Rule;
 import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
@@ -55,7 +62,6 @@ import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfig.Failover;
-import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.IndexLimits;
@@ -66,6 +72,7 @@ import io.replicatedlog.summaries.SectionFiles;
 import io.replicatedlog.summaries.Summarizer;
 import io.replicatedlog.summaries.SummaryLimits;
 import io.replicatedlog.summaries.SummaryPace;
+import io.replicatedlog.syntax.Age;
 import io.replicatedlog.time.Backoff;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
@@ -77,6 +84,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -121,7 +129,11 @@ public final class ReplicatedLogNode {
     private final LinearizableReads linearizableReads;
     private final Witnesses witnesses;
     private final LogReads logReads;
-    private final Optional<Retention> retention;
+    private final Retention retention;
+    private final LoggedRules rules;
+    private final RulesWriter rulesWriter;
+    private final RuleRequests ruleRequests;
+    private final RuleUpkeep ruleUpkeep;
     private final Runtime runtime;
     private final ReadOnlyMode readOnlyMode;
     private final NodeConfig config;
@@ -205,6 +217,11 @@ public final class ReplicatedLogNode {
         /** Receives the number of bytes after each read for a rewrite; may wait, to limit its rate. */
         default void rewrote(int bytes) {}
 
+        /** The rules of the file of revoked tokens; the same object until it changes. */
+        default List<Rule> revoked() {
+            return List.of();
+        }
+
         /** The log as the secondary side writes it. */
         default Log received(Log log) {
             return log;
@@ -238,6 +255,11 @@ public final class ReplicatedLogNode {
          * @param identify takes the node id in an answer, and returns a miss if it is that of another member
          */
         Heartbeats.Probe heartbeat(Member member, Function<UUID, Optional<Miss>> identify);
+
+        /** What the last heartbeat of a member has said about its rules; empty before the first one. */
+        default Optional<MemberRules.Report> rulesOf(Member member) {
+            return Optional.empty();
+        }
     }
 
     /** Told what a node does, for metrics and for clients that follow the primary. Must not wait. */
@@ -371,8 +393,15 @@ public final class ReplicatedLogNode {
                 replica::calls);
         logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
-        erasures = new ErasureRequests(
-                shown, streams, intake, config.storage().erase().rules(), ages, runtime.clock());
+        rules = newRules(stores);
+        rulesWriter = new RulesWriter(rules, intake);
+        MemberRules members = new MemberRules(self, primaryLog, connections::rulesOf);
+        Age wait = config.storage().rules().waitAge();
+        ruleRequests = new RuleRequests(rulesWriter, members, wait);
+        ruleUpkeep = new RuleUpkeep(
+                rulesWriter, members, log, ages, wait, config.storage().segmentBytes());
+
+        erasures = new ErasureRequests(shown, streams, rulesWriter, ages, runtime.clock());
         summarizer = storage.disk()
                 .map(disk -> new Summarizer(
                         streams.summaries(),
@@ -386,20 +415,34 @@ public final class ReplicatedLogNode {
         eraser = new Eraser(
                 shown, streams, summarizer, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
 
-        MinimumAge minimumAge = new MinimumAge(config.storage().keep(), log, ages);
-        trims = new TrimRequests(log, intake, minimumAge, runtime.threads().disk());
-        Retention.Limits kept = new Retention.Limits(
-                config.storage().retentionBytes(), config.storage().retentionMs());
-        retention =
-                kept.isNone() ? Optional.empty() : Optional.of(new Retention(log, primaryLog, kept, minimumAge, ages));
+        TrimGuards guards = new TrimGuards(log, streams, ages);
+        trims = new TrimRequests(rulesWriter, guards, runtime.threads().disk());
+        retention = new Retention(
+                primaryLog,
+                new Retention.Rules(rulesWriter::see, confirmations::ofEpoch, rulesWriter::clearBefore),
+                guards,
+                runtime.threads().disk());
+    }
+
+    /** Reads them at once, so that no request finds a revoked token valid. */
+    private LoggedRules newRules(Stores stores) {
+        LoggedRules read = new LoggedRules(
+                new LoggedRules.Source(
+                        storage.log(),
+                        storage.committed()::get,
+                        primaryLog::logId,
+                        config.storage().rules().rules(),
+                        stores::revoked),
+                storage.note("rules"));
+        read.newest();
+        return read;
     }
 
     /** Up to release 0.11.0, retention and each age of expiry had a note of their own. */
     private MeasuredAges newAges() {
         Stream<String> former = Stream.concat(
                 Stream.of("retention"),
-                config.storage().erase().rules().expire().stream()
-                        .map(rule -> "expiry-" + rule.age().ms()));
+                config.storage().rules().of(Rule.Kind.EXPIRE).stream().map(rule -> "expiry-" + rule.amount()));
         return new MeasuredAges(
                 new MeasuredAges.Source(
                         storage.log(),
@@ -615,8 +658,7 @@ public final class ReplicatedLogNode {
         runtime.scheduler()
                 .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         repeatOnDisk(runtime.keysMs(), this::measureAges);
-        retention.ifPresent(trim -> runtime.scheduler()
-                .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
+        repeatOnDiskIf(Policy::hasRetention, retention::run);
         repeatOnDisk(
                 runtime.keysMs(),
                 () -> { // one task, because both change the summaries
@@ -626,12 +668,19 @@ public final class ReplicatedLogNode {
                         eraser.run();
                     }
                 });
-        StreamRules rules = config.storage().erase().rules();
-        if (!rules.expire().isEmpty()) {
-            repeatOnDisk(
-                    runtime.retentionMs(),
-                    new Expiry(rules, storage, shown, primaryLog, erasures, ages, runtime.clock())::run);
-        }
+        repeatOnDiskIf(
+                policy -> !policy.streams().expire().isEmpty(),
+                new Expiry(rulesWriter, storage, shown, erasures, ages, runtime.clock())::run);
+    }
+
+    /** Repeats a task that deletes, while the rules need it. */
+    private void repeatOnDiskIf(Predicate<Policy> isNeeded, Runnable task) {
+        WakeableTask deleting = new WakeableTask(runtime.threads().disk(), task);
+        runtime.scheduler().every(runtime.retentionMs(), () -> {
+            if (isNeeded.test(rules.known())) {
+                deleting.wake();
+            }
+        });
     }
 
     private void measureAges() {
@@ -669,6 +718,27 @@ public final class ReplicatedLogNode {
         return ages;
     }
 
+    public LoggedRules rules() {
+        return rules;
+    }
+
+    public RuleRequests ruleRequests() {
+        return ruleRequests;
+    }
+
+    public RuleUpkeep ruleUpkeep() {
+        return ruleUpkeep;
+    }
+
+    public Retention retention() {
+        return retention;
+    }
+
+    /** As {@link Storage#erasing}. */
+    public Storage.Erasing erasing() {
+        return storage.erasing(rules::isChange);
+    }
+
     public TrimRequests trims() {
         return trims;
     }
@@ -677,17 +747,22 @@ public final class ReplicatedLogNode {
         return erasures;
     }
 
-    /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed, and checks new failed records. */
+    /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed, checks new failed records, and keeps the rules up to date. */
     private void followCommitted() {
         primaryLog.followKeys();
         streams.follow();
         erasures.eraseLateCopies();
+        rules.follow();
+        ruleUpkeep.run();
     }
 
     private void established(Epoch currentEpoch) {
         storage.divergence().ended();
         readiness.leads();
         leadership.onEstablished(currentEpoch);
+        if (!config.storage().rules().rules().isEmpty()) {
+            runtime.threads().disk().execute(ruleUpkeep::run);
+        }
     }
 
     /** Wakes readers if there may be more to read, and appends if there may be room for them. */

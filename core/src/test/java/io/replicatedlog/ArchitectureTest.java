@@ -36,10 +36,11 @@ class ArchitectureTest {
                 secondary: fatal protocol reading storage time
                 primary: fatal heartbeat idempotency protocol reading runtime storage streams time tracing
                 consumers: fatal primary reading runtime streams summaries time
-                retention: aging fatal primary runtime settings
-                erasure: aging fatal primary reading runtime settings storage streams summaries time
+                policy: aging fatal heartbeat primary runtime storage
+                retention: aging fatal policy primary protocol reading runtime streams
+                erasure: aging fatal policy primary reading runtime storage streams summaries time
                 election: fatal heartbeat primary protocol reading runtime secondary speed storage time
-                .: aging election erasure heartbeat idempotency primary protocol reading retention runtime secondary settings storage streams summaries time tracing
+                .: aging election erasure heartbeat idempotency policy primary protocol reading retention runtime secondary settings storage streams summaries time tracing
                 """);
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.replicatedlog.configuration.AccessFiles;
+import io.replicatedlog.rulebook.Rule;
 import io.replicatedlog.rules.Fingerprint;
 import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
@@ -15,13 +16,15 @@ import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The names, token ids and whole tokens in {@value #SETTING}, which is read again and again. Thread-safe. */
+/** The names, token ids and whole tokens in {@value #SETTING}, which is read again and again, and those that the log revokes. Thread-safe. */
 public final class Revocations {
 
     /** Revokes no token. */
@@ -55,6 +58,13 @@ public final class Revocations {
 
     private volatile String fingerprint = Fingerprint.of(List.of());
 
+    /** The lines that two reads in a row have found. The log keeps them, so a half-written one must not be among them. */
+    private volatile List<Rule> rules = List.of();
+
+    private boolean areRulesOutdated;
+
+    private volatile BiPredicate<String, String> ofLog = (name, id) -> false;
+
     /** The cause of the last failure; empty after a success. */
     private String failure = "";
 
@@ -69,6 +79,7 @@ public final class Revocations {
             byte[] bytes = bytes(file);
             Revocations first = new Revocations(entries(bytes));
             first.remember(bytes);
+            first.settleRules();
             return first;
         } catch (IOException e) {
             throw AccessFiles.unusable(
@@ -76,8 +87,18 @@ public final class Revocations {
         }
     }
 
+    /**
+     * @param file empty for none
+     * @param ofLog tests the name and the id of a token
+     */
+    public static Revocations follow(Optional<Path> file, BiPredicate<String, String> ofLog, Scheduler scheduler) {
+        Revocations followed = file.map(path -> follow(path, scheduler)).orElseGet(() -> new Revocations(Set.of()));
+        followed.ofLog = ofLog;
+        return followed;
+    }
+
     /** Reads the file now, and from now on. */
-    public static Revocations follow(Path file, Scheduler scheduler) {
+    static Revocations follow(Path file, Scheduler scheduler) {
         Revocations followed = read(file);
         followed.warnOfUnreadableToken(file);
         scheduler.every(PERIOD_MS, () -> followed.readAgain(file));
@@ -87,11 +108,50 @@ public final class Revocations {
     /** Comments and the order of the lines do not change the fingerprint, and a token counts as its id. */
     private void remember(byte[] bytes) throws IOException {
         lastBytes = bytes;
+        areRulesOutdated = true;
         fingerprint = Fingerprint.of(text(bytes)
                 .lines()
                 .map(Revocations::entry)
                 .filter(entry -> !entry.isEmpty() && !isComment(entry))
                 .toList());
+    }
+
+    /** With a token that is broken over lines, the log would keep the parts of a secret that is still valid. */
+    private void settleRules() {
+        if (areRulesOutdated) {
+            areRulesOutdated = false;
+            List<String> entries = lastEntries().stream()
+                    .filter(entry -> !isComment(entry))
+                    .distinct()
+                    .toList();
+            if (entries.stream().noneMatch(TokenId::isUnreadableIn)) {
+                rules = entries.stream()
+                        .flatMap(entry -> Rule.revoking(entry).stream())
+                        .toList();
+            }
+        }
+    }
+
+    private List<String> lastEntries() {
+        return new String(lastBytes, UTF_8).lines().map(Revocations::entry).toList();
+    }
+
+    /** The lines of the file, for the log to record; the same object until they change. */
+    public List<Rule> rules() {
+        return rules;
+    }
+
+    /**
+     * What the log stores of a name, an id or a whole token.
+     *
+     * @throws IllegalArgumentException for a token whose id cannot be read
+     */
+    public static String subjectOf(String token) {
+        String subject = TokenId.in(token).orElse(token);
+        if (TokenId.isUnreadableIn(subject)) {
+            throw new IllegalArgumentException("the token is incomplete or encrypted; give its id or its name");
+        }
+        return canonical(subject);
     }
 
     /** A line without its comment; for a token, its id. */
@@ -108,8 +168,7 @@ public final class Revocations {
 
     /** The warning does not repeat the line, which may be a secret. */
     private void warnOfUnreadableToken(Path file) {
-        List<String> entries =
-                new String(lastBytes, UTF_8).lines().map(Revocations::entry).toList();
+        List<String> entries = lastEntries();
         IntStream.range(0, entries.size())
                 .filter(index -> !isComment(entries.get(index)) && TokenId.isUnreadableIn(entries.get(index)))
                 .findFirst()
@@ -128,8 +187,9 @@ public final class Revocations {
 
     boolean has(Caller caller) {
         Set<String> present = revoked;
-        return !present.isEmpty()
-                && (present.contains(canonical(caller.name())) || present.contains(canonical(caller.tokenId())));
+        String name = canonical(caller.name());
+        String id = canonical(caller.tokenId());
+        return present.contains(name) || present.contains(id) || ofLog.test(name, id);
     }
 
     private void readAgain(Path file) {
@@ -137,6 +197,7 @@ public final class Revocations {
             byte[] bytes = bytes(file);
             if (Arrays.equals(bytes, lastBytes)) {
                 revoked = lastRead;
+                settleRules();
             } else {
                 Set<String> before = lastRead;
                 lastRead = entries(bytes);

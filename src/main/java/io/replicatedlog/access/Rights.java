@@ -28,7 +28,7 @@ public final class Rights {
     private static final Set<String> UNLIMITED = Set.of(READER, WRITER, BACKUP, ERASER, TRIMMER, ADMIN);
 
     /** These streams of the log itself name the streams of every tenant. */
-    private static final List<String> OF_ALL_TENANTS = List.of(Erasure.STREAM, StreamName.TRIMS);
+    private static final List<String> OF_ALL_TENANTS = List.of(Erasure.STREAM, StreamName.TRIMS, StreamName.RULES);
 
     /** The rights of every client without client authentication. */
     static final Rights ALL = new Rights(Set.of(ADMIN));

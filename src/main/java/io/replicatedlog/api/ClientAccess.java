@@ -115,11 +115,8 @@ public class ClientAccess implements DynamicFeature {
         if (config.access().clientAuthentication()) {
             TokenSettings given = new TokenSettings(ServerSettings.of(settings));
             place = given.tokenPlace();
-            revocations = config.access()
-                    .revokedFile()
-                    .map(file -> Revocations.follow(file, threads))
-                    .orElse(Revocations.NONE);
-            rules.followRevoked(revocations::fingerprint);
+            revocations = Revocations.follow(config.access().revokedFile(), rules::isRevokedByLog, threads);
+            rules.followRevoked(revocations::fingerprint, revocations::rules);
             tokens = new TokenCheck(
                     given,
                     config.access().roles(),

@@ -157,6 +157,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             case CANNOT_LEAD -> ProblemType.CANNOT_LEAD;
             case CANNOT_TRIM -> ProblemType.CANNOT_TRIM;
             case CANNOT_ERASE -> ProblemType.CANNOT_ERASE;
+            case CANNOT_CHANGE_RULES -> ProblemType.CANNOT_CHANGE_RULES;
             case NOTHING_TO_ERASE -> ProblemType.NOTHING_TO_ERASE;
             case NO_SUCH_CONSUMER -> ProblemType.NO_SUCH_CONSUMER;
             case CANNOT_CHANGE_CONSUMER -> ProblemType.CANNOT_CHANGE_CONSUMER;

@@ -31,7 +31,7 @@ public class NodeLiveness implements HealthCheck {
                 .status(liveness.failure().isEmpty());
         liveness.failure().ifPresent(why -> response.withData("reason", why));
         response.withData(Liveness.NODE_ID, identity.load().node().toString());
-        rules.own().forEach(response::withData);
+        rules.reported().forEach(response::withData);
         return response.build();
     }
 }

@@ -30,6 +30,7 @@ public enum ProblemType {
     BEYOND_COMMITTED(409, "The log is not committed that far"),
     CANNOT_TRIM(409, "The entries must not be trimmed"),
     CANNOT_ERASE(409, "The erasure is not possible"),
+    CANNOT_CHANGE_RULES(409, "The rules cannot be changed in this way"),
     NOTHING_TO_ERASE(409, "The selection has no message"),
     CANNOT_CHANGE_CONSUMER(409, "The consumer cannot be changed in this way"),
     KEY_FORGOTTEN(409, "The Idempotency-Key may have been forgotten"),

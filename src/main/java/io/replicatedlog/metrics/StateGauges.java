@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.metrics.MetricRegistry;
@@ -132,25 +133,29 @@ public class StateGauges {
         gauge(
                 "replicatedlog.pending.erasures",
                 "Erasures whose messages may still be in this node's files",
-                () -> storage.erasing().pending());
+                () -> node.erasing().pending());
         gauge(
                 "replicatedlog.erased.before.offset",
                 "The first pending erasure, or else the end of the log",
-                () -> storage.erasing().doneBefore());
+                () -> node.erasing().doneBefore());
         gauge(
                 "replicatedlog.kept.files",
                 "Files with removed entries that an operator must delete",
                 () -> storage.keptFiles().size());
         gauge(
                 "replicatedlog.protection.rules",
-                "Names and prefixes in replicatedlog.protect",
-                () -> config.storage().erase().rules().protect().size());
+                "Protected names and prefixes",
+                () -> node.rules().known().streams().protect().size());
+        gauge(
+                "replicatedlog.waiting.rule.changes",
+                "Changes of the rules that will lift a protection or delete more",
+                () -> node.rules().known().book().waiting().size());
         gauge(
                 "replicatedlog.diverged",
                 "1 while this node keeps committed entries that the primary lacks",
                 () -> storage.divergence().cause().isPresent() ? 1 : 0);
-        guard("keep", config.storage().keep().isPresent());
-        guard("create-log", config.forbidsEmptyLog());
+        guard("keep", () -> node.rules().known().keep().isPresent());
+        guard("create-log", config::forbidsEmptyLog);
         gauge("replicatedlog.waiting.readers", "Readers waiting for entries", readers::size);
         gauge(
                 "replicatedlog.client.heap.bytes",
@@ -257,10 +262,10 @@ public class StateGauges {
                 status -> rules.differences(member).isEmpty() ? 0 : 1);
     }
 
-    private void guard(String setting, boolean isOn) {
+    private void guard(String setting, BooleanSupplier isOn) {
         registry.gauge(
                 described("replicatedlog.guard", "1 if this node has the guard"),
-                () -> isOn ? 1 : 0,
+                () -> isOn.getAsBoolean() ? 1 : 0,
                 new Tag("setting", setting));
     }
 

@@ -3,6 +3,7 @@ package io.replicatedlog.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.peer.ReplicationBlock;
 import io.replicatedlog.election.Leadership;
@@ -67,6 +68,9 @@ public class TestingResource {
     private NodeConfig config;
 
     @Inject
+    private ReplicatedLogNode node;
+
+    @Inject
     private PrimaryLog primaryLog;
 
     @Inject
@@ -101,7 +105,10 @@ public class TestingResource {
     @Path("/clean")
     public Response clean(@HeaderParam(HttpHeaders.AUTHORIZATION) String authorization, InputStream body)
             throws IOException {
-        Optional<String> guard = config.settingAgainstEmptying();
+        Optional<String> guard = node.rules()
+                .newest()
+                .againstEmptying()
+                .or(() -> Optional.of(NodeConfig.NO_NEW_LOG).filter(_ -> config.forbidsEmptyLog()));
         if (guard.isPresent()) {
             return Problem.response(ProblemType.CANNOT_TRIM, "The log cannot be emptied: this node has " + guard.get());
         }

@@ -13,10 +13,12 @@ import io.replicatedlog.metrics.ElectionMeters;
 import io.replicatedlog.metrics.ReplicationMeters;
 import io.replicatedlog.peers.HeartbeatClients;
 import io.replicatedlog.peers.PeerConnections;
+import io.replicatedlog.policy.MemberRules;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.process.ProcessorLoad;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.rocks.RocksStore;
+import io.replicatedlog.rulebook.Rule;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
@@ -112,7 +114,9 @@ public class ReplicationBean {
         peers = new PeerConnections(config);
         heartbeats = new HeartbeatClients(config, (member, reported) -> {
             lastContact.answered(member);
-            rules.heard(member, reported);
+            if (rules.heard(member, reported)) { // the settings are recorded once every member is known to obey the log
+                threads.execute(() -> node.ruleUpkeep().run());
+            }
         });
         directory = new DataDirectory(config, threads, peers::peer);
         node = new ReplicatedLogNode(
@@ -134,6 +138,7 @@ public class ReplicationBean {
                         RETENTION_MS),
                 tracing,
                 listener());
+        rules.followLog(node.rules()::revokes);
     }
 
     private ReplicatedLogNode.Stores stores() {
@@ -146,6 +151,11 @@ public class ReplicationBean {
             @Override
             public void rewrote(int bytes) {
                 directory.rewrote(bytes);
+            }
+
+            @Override
+            public List<Rule> revoked() {
+                return rules.revokedByFile();
             }
 
             @Override
@@ -181,6 +191,11 @@ public class ReplicationBean {
             @Override
             public Heartbeats.Probe heartbeat(Member member, Function<UUID, Optional<Miss>> identify) {
                 return heartbeats.probe(member, identify);
+            }
+
+            @Override
+            public Optional<MemberRules.Report> rulesOf(Member member) {
+                return rules.reportOf(member);
             }
         };
     }

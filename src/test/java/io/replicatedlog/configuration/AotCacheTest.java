@@ -46,8 +46,8 @@ class AotCacheTest {
                 Files.createSymbolicLink(folder.resolve("current.jar"), jar).toString());
 
         assertThat(options())
-                .contains("-XX:AOTCache=" + cache)
-                .noneMatch(option -> option.contains("compiler.commands"));
+                .contains("-XX:AOTCache=" + cache, "-XX:-AOTReplayTraining")
+                .anyMatch(option -> option.contains("compiler.commands"));
         assertThat(Files.readSymbolicLink(folder.resolve("node/wlp"))).isEqualTo(CONFIG);
     }
 

@@ -98,9 +98,8 @@ class KustomizationTest {
 
         NodeConfig node = config(objects, named(objects, StatefulSet.class, "replicated-log"), 4);
 
-        assertThat(node.storage().keep().orElseThrow().isForever()).isTrue();
-        assertThat(node.storage().erase().rules().protect())
-                .containsExactly("audit-*", "consumer:*", "order-*", "outbox:*");
+        assertThat(node.storage().rules().rules())
+                .hasToString("[keep forever, protect audit-*, protect consumer:*, protect order-*, protect outbox:*]");
         assertThat(node.forbidsEmptyLog()).isTrue();
     }
 

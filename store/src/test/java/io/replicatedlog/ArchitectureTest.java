@@ -21,7 +21,8 @@ class ArchitectureTest {
                 calls:
                 search: log
                 identity: log
-                backup: age calls identity log
+                rulebook: log
+                backup: age calls identity log rulebook
                 """);
     }
 

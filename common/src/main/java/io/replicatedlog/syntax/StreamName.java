@@ -18,6 +18,9 @@ public final class StreamName {
     /** The stream in which the primary records trims, if the log has a minimum age. */
     public static final String TRIMS = "log:trims";
 
+    /** The stream in which the primary records the rules of the log, and their changes. */
+    public static final String RULES = "log:rules";
+
     /** The starts of the names of a consumer's streams. */
     public static final List<String> OF_CONSUMERS = List.of(POSITIONS, FAILED);
 

@@ -2,6 +2,7 @@ package io.replicatedlog.erasure;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.ErasePlan;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Log;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.logging.Logger;
+import java.util.stream.LongStream;
 
 /**
  * Removes erased and trimmed messages from this node's storage. One pass applies all committed erasures at once, and the next
@@ -79,9 +81,13 @@ public final class Eraser {
     public void run() {
         long nowMs = clock.nowMs();
         try {
-            if (nowMs >= erasuresDueMs) {
-                plan().ifPresent(plan -> applyErasures(plan, nowMs));
-            }
+            plan(nowMs >= erasuresDueMs).ifPresent(plan -> {
+                if (plan.erasures().isEmpty()) {
+                    erase(plan);
+                } else {
+                    applyErasures(plan, nowMs);
+                }
+            });
             if (nowMs >= trimmedDueMs) {
                 long copied = erase(ErasePlan.ofTrimmed(log, pace)).copiedBytes();
                 trimmedDueMs = nowMs + Math.min(periodMs, MIN_PAUSE_MS + copied / TRIMMED_BYTES_PER_MS);
@@ -91,11 +97,18 @@ public final class Eraser {
         }
     }
 
-    /** Empty if every committed erasure is applied. An uncommitted one must wait, because a new primary may lack it. */
-    private Optional<ErasePlan> plan() {
+    /**
+     * Empty if every committed erasure is applied. An uncommitted one must wait, because a new primary may lack it.
+     *
+     * @param isDue false to pass only the changes of rules, which the log lists among its erasures
+     */
+    private Optional<ErasePlan> plan(boolean isDue) {
         long incarnation = log.incarnation();
         long from = log.erasedUntil();
-        long[] committed = log.erasures(from, readers.end(ReadLevel.COMMITTED));
+        long[] committed = LongStream.of(log.erasures(from, readers.end(ReadLevel.COMMITTED)))
+                .takeWhile(
+                        offset -> isDue || log.entryAt(offset, Entry.Kind.RULES).isPresent())
+                .toArray();
         if (committed.length == 0) {
             return Optional.empty();
         }

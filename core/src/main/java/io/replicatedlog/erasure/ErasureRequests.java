@@ -4,30 +4,34 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.policy.LoggedRules.Seen;
+import io.replicatedlog.policy.RulesWriter;
+import io.replicatedlog.policy.StreamRules;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.InDoubtException;
+import io.replicatedlog.primary.RulesMark;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamPattern;
 import io.replicatedlog.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Checks and appends erasures at the primary. Each method may wait for the disk, and throws a {@link RequestRefusedException} if the
@@ -48,7 +52,7 @@ public final class ErasureRequests {
 
     private final ShownRecords shown;
     private final Log log;
-    private final StreamRules rules;
+    private final RulesWriter rules;
     private final MeasuredAges ages;
     private final Selections selections;
     private final FailedCopies copies;
@@ -76,28 +80,27 @@ public final class ErasureRequests {
     public record Preview(long messages, long streams, long copies, boolean isComplete) {}
 
     public ErasureRequests(
-            ShownRecords shown,
-            NamedStreams streams,
-            AppendIntake intake,
-            StreamRules rules,
-            MeasuredAges ages,
-            Clock clock) {
+            ShownRecords shown, NamedStreams streams, RulesWriter rules, MeasuredAges ages, Clock clock) {
         this.shown = shown;
         this.log = shown.log();
         this.rules = rules;
         this.ages = ages;
         this.selections = new Selections(log, streams);
         this.copies = new FailedCopies(log, streams);
-        this.intake = intake;
+        this.intake = rules.intake();
         this.clock = clock;
-        this.lateCopies = new LateCopies(shown, intake.primary(), copies, late -> append(ofCopies(late), "", logId()));
+        this.lateCopies = new LateCopies(
+                shown,
+                intake.primary(),
+                copies,
+                late -> append(ofCopies(late), "", intake.primary().markRules()));
     }
 
     /** An erasure that has passed its checks, with the copies that consumers have made of its entries. */
     public final class Checked {
         private final Erasure erasure;
         private final String members;
-        private final UUID logId;
+        private final RulesMark mark;
         private final long searchedEnd;
         private final NavigableSet<Long> copied;
 
@@ -105,10 +108,10 @@ public final class ErasureRequests {
          * @param from no selected message is below this offset
          * @param members of the erasure's JSON, each after a comma
          */
-        private Checked(Erasure erasure, long from, String members, UUID logId) {
+        private Checked(Erasure erasure, long from, String members, RulesMark mark) {
             this.erasure = erasure;
             this.members = members;
-            this.logId = logId;
+            this.mark = mark;
             this.searchedEnd = shown.readers().end(ReadLevel.COMMITTED);
             this.copied = copies.find(from, copy -> erasure.selects(copy.original(), copy.stream()));
         }
@@ -129,7 +132,7 @@ public final class ErasureRequests {
             List<String> messages = ofCopies(copied);
             messages.add(erasure.message(members + reason(cause.reason())));
             return ErasureRequests.this
-                    .append(messages, cause.writer(), logId)
+                    .append(messages, cause.writer(), mark)
                     .whenComplete((last, failure) -> lateCopies.checkAgain(searchedEnd))
                     .thenApply(last -> new Committed(erasure, last.offset(), last.timestamp()));
         }
@@ -168,7 +171,7 @@ public final class ErasureRequests {
 
     /** @throws OtherLogException unless the primary has this log */
     public void requireLog(UUID expected) {
-        UUID present = logId();
+        UUID present = intake.primary().markRules().epoch().logId();
         if (!present.equals(expected)) {
             throw new OtherLogException(expected, present);
         }
@@ -180,11 +183,11 @@ public final class ErasureRequests {
      * @param before supplies {@link Erasure#before}, once the primary is known to be established
      */
     private Checked checked(String streams, Optional<Instant> until, boolean mayBeTrimmed, LongSupplier before) {
-        UUID logId = logId();
+        Seen seen = rules.see();
         Erasure erasure = new Erasure(streams, before.getAsLong());
-        requireUnprotectedOrExpired(streams, erasure.before());
+        requireUnprotectedOrExpired(seen.newest().streams(), streams, erasure.before());
         Checked checked = new Checked(
-                erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), logId);
+                erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), seen.mark());
         if (!(mayBeTrimmed && erasure.before() > 0) && checked.copied.isEmpty() && !selections.hasMessage(erasure, 0)) {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE,
@@ -212,13 +215,16 @@ public final class ErasureRequests {
      * @throws io.replicatedlog.log.TrimmedException if the entry is trimmed, and must not be
      */
     public Checked ofEntry(long offset, boolean mayBeTrimmed, Consumer<String> requireRight) {
-        UUID logId = logId();
+        Seen seen = rules.see();
+        StreamRules guards = seen.newest().streams();
         if (mayBeTrimmed && offset < log.start()) {
             requireRight.accept("");
-            rules.protect()
+            Stream.concat(guards.holds().stream(), guards.protect().stream())
                     .forEach(any -> requireUnprotected(
-                            any, "The entry at offset " + offset + " is trimmed, and could be a protected one"));
-            return new Checked(Erasure.ofEntry(offset), offset, "", logId);
+                            guards,
+                            any,
+                            "The entry at offset " + offset + " is trimmed, and could be a protected one"));
+            return new Checked(Erasure.ofEntry(offset), offset, "", seen.mark());
         }
         long committed = shown.readers().end(ReadLevel.COMMITTED);
         if (offset >= committed) {
@@ -231,31 +237,42 @@ public final class ErasureRequests {
                     Reason.CANNOT_ERASE,
                     "The entry at offset " + offset + " is an erasure, and erasures cannot be erased");
         }
+        if (entry.kind() == Entry.Kind.RULES) {
+            throw new RequestRefusedException(
+                    Reason.CANNOT_ERASE, "The entry at offset " + offset + " changes the rules, and cannot be erased");
+        }
         if (entry.kind() == Entry.Kind.ERASED) {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE, "The entry at offset " + offset + " is erased already");
         }
         requireUnprotected(
-                entry.stream(), "The entry at offset " + offset + " is in the protected stream " + entry.stream());
-        return new Checked(Erasure.ofEntry(offset), offset, "", logId);
+                guards,
+                entry.stream(),
+                "The entry at offset " + offset + " is in the protected stream " + entry.stream());
+        return new Checked(Erasure.ofEntry(offset), offset, "", seen.mark());
     }
 
     private Entry entryAt(long offset) {
         return shown.one(offset, ReadLevel.COMMITTED).headerAt(offset);
     }
 
-    private void requireUnprotected(String streams, String what) {
-        rules.protectionIn(streams).ifPresent(rule -> {
-            throw new RequestRefusedException(
-                    Reason.CANNOT_ERASE, what + ": " + rules.describe(rule) + ". Nothing was erased");
-        });
+    private static void requireUnprotected(StreamRules guards, String streams, String what) {
+        guards.holdIn(streams)
+                .map(hold -> "the log has the rule " + hold)
+                .or(() -> guards.protectionIn(streams))
+                .ifPresent(source -> {
+                    throw new RequestRefusedException(
+                            Reason.CANNOT_ERASE, what + ": " + source + ". Nothing was erased");
+                });
     }
 
     /** An operator may erase the protected entries that have reached the age of their own rule, as expiry soon would. */
-    private void requireUnprotectedOrExpired(String streams, long before) {
-        Optional<StreamRules.Expire> rule = rules.expiryOfProtected(streams);
+    private void requireUnprotectedOrExpired(StreamRules guards, String streams, long before) {
+        Optional<StreamRules.Expire> rule = guards.expiryOfProtected(streams)
+                .filter(_ -> guards.holdIn(streams).isEmpty());
         if (rule.filter(own -> before <= ages.olderThan(own.age().ms())).isEmpty()) {
             requireUnprotected(
+                    guards,
                     streams,
                     "The erasure of " + streams + " could select protected entries"
                             + rule.map(own -> " whose measured age is below " + own.age())
@@ -264,33 +281,39 @@ public final class ErasureRequests {
     }
 
     /**
-     * Appends an erasure of expiry. The rules have chosen its selection, so no protection applies.
+     * Appends an erasure of expiry. The rules below the mark have chosen its selection, so no protection applies.
      *
      * @param from no message of these streams is below this offset
      * @param isTrimmed true if archives have messages to erase
      * @return false if there is nothing to erase
      */
-    boolean expire(Erasure erasure, long from, boolean isTrimmed, String reason) {
-        UUID logId = logId();
+    boolean expire(Erasure erasure, long from, boolean isTrimmed, String reason, RulesMark mark) {
         boolean isNeeded = isTrimmed || selections.hasMessage(erasure, from);
         if (isNeeded) {
-            new Checked(erasure, from, "", logId).append(new Cause(reason, ""));
+            new Checked(erasure, from, "", mark).append(new Cause(reason, ""));
         }
         return isNeeded;
+    }
+
+    /**
+     * Counts the messages of some streams that would expire now under other rules.
+     *
+     * @param limitMs the longest time of the count
+     */
+    public Preview previewExpiry(StreamRules next, List<StreamPattern> streams, long limitMs) {
+        Selections.Count count = selections.count(
+                next.expire().isEmpty() ? List.of() : streams,
+                stream -> next.ruleOf(stream)
+                        .map(rule -> ages.olderThan(rule.age().ms()))
+                        .orElse(0L),
+                clock,
+                limitMs);
+        return new Preview(count.messages(), count.streams(), 0, count.isComplete());
     }
 
     /** Erases the copies that consumers have made of erased entries. Call it regularly, on every node. */
     public void eraseLateCopies() {
         lateCopies.run();
-    }
-
-    /** Only an established primary knows all committed entries. */
-    private UUID logId() {
-        return intake.primary()
-                .logId()
-                .filter(any -> intake.primary().isEstablished())
-                .orElseThrow(() -> new RequestRefusedException(
-                        Reason.READ_ONLY, "The primary is recovering; try again in a moment"));
     }
 
     private static List<String> ofCopies(NavigableSet<Long> offsets) {
@@ -309,13 +332,13 @@ public final class ErasureRequests {
     private record Last(long offset, long timestamp) {}
 
     /** @return completes once the last of the erasures is committed; with {@code null} if there is none */
-    private CompletionStage<Last> append(List<String> messages, String writer, UUID logId) {
+    private CompletionStage<Last> append(List<String> messages, String writer, RulesMark mark) {
         int nodes = intake.primary().members().map(all -> all.list().size()).orElse(1);
         CompletionStage<Last> last = CompletableFuture.completedStage(null);
         for (int from = 0; from < messages.size(); from += MAX_AT_ONCE) {
             List<String> some = messages.subList(from, Math.min(messages.size(), from + MAX_AT_ONCE));
             Append.Accepted accepted =
-                    intake.append(Append.ofErasures(some, writer, logId, nodes), OptionalInt.of(TIMEOUT_MS));
+                    intake.append(Append.ofErasures(some, writer, mark.epoch().logId(), nodes), mark, TIMEOUT_MS);
             last = accepted.outcome().thenApply(outcome -> {
                 if (!outcome.satisfied()) {
                     throw InDoubtException.ofErasure(outcome.offset());

@@ -3,15 +3,21 @@ package io.replicatedlog.erasure;
 import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.ReplicatedLogException;
+import io.replicatedlog.policy.LoggedRules.Seen;
+import io.replicatedlog.policy.RulesWriter;
+import io.replicatedlog.policy.StreamRules;
+import io.replicatedlog.policy.StreamRules.Expire;
 import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.primary.RulesMark;
 import io.replicatedlog.reading.ShownRecords;
-import io.replicatedlog.settings.StreamRules;
-import io.replicatedlog.settings.StreamRules.Expire;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.time.Clock;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -28,7 +34,7 @@ public final class Expiry {
     /** Two erasures of a selection are a hundredth of the age apart, but at most this long. */
     private static final long MAX_STEP_MS = 3_600_000;
 
-    private final StreamRules rules;
+    private final RulesWriter writer;
     private final Log log;
     private final PrimaryLog primary;
     private final ErasureRequests requests;
@@ -42,26 +48,32 @@ public final class Expiry {
     private boolean hasWarned;
 
     public Expiry(
-            StreamRules rules,
+            RulesWriter writer,
             Storage storage,
             ShownRecords shown,
-            PrimaryLog primary,
             ErasureRequests requests,
             MeasuredAges ages,
             Clock clock) {
-        this.rules = rules;
+        this.writer = writer;
         this.log = storage.log();
-        this.primary = primary;
+        this.primary = writer.intake().primary();
         this.requests = requests;
         this.clock = clock;
-        this.unexpired = new UnexpiredMessages(rules, shown, storage.note("expiry-messages"), clock);
+        this.unexpired = new UnexpiredMessages(shown, storage.note("expiry-messages"), clock);
         this.ages = ages;
     }
 
     public void run() {
         try {
-            primary.logId().ifPresent(unexpired::follow);
-            unexpired.selections().forEach(this::expire);
+            Optional<Seen> seen = primary.isEstablished() ? Optional.of(writer.see()) : Optional.empty();
+            StreamRules rules =
+                    seen.map(Seen::newest).orElseGet(writer.rules()::newest).streams();
+            primary.logId().ifPresent(logId -> {
+                unexpired.follow(logId, rules);
+                List<String> selections = unexpired.selections();
+                dueMs.keySet().retainAll(Set.copyOf(selections));
+                selections.forEach(selection -> expire(selection, rules, seen.map(Seen::mark)));
+            });
             hasWarned = false;
         } catch (ReplicatedLogException e) {
             LOG.log(
@@ -71,13 +83,17 @@ public final class Expiry {
         }
     }
 
-    /** The messages are forgotten only once their erasure is committed. So an erasure that is lost is repeated. */
-    private void expire(String selection) {
+    /**
+     * The messages are forgotten only once their erasure is committed. So an erasure that is lost is repeated.
+     *
+     * @param mark empty on a secondary
+     */
+    private void expire(String selection, StreamRules rules, Optional<RulesMark> mark) {
         Expire rule = rules.ruleOf(selection).orElseThrow();
         Erasure erasure = new Erasure(selection, ages.olderThan(rule.age().ms()));
         unexpired.joinBelow(selection, erasure.before());
         long first = unexpired.first(selection);
-        if (!primary.isEstablished()
+        if (mark.isEmpty()
                 || first >= erasure.before()
                 || clock.nowMs() < dueMs.getOrDefault(selection, Long.MIN_VALUE)) {
             return;
@@ -86,7 +102,8 @@ public final class Expiry {
         long spanMs = rule.age().ms() / UnexpiredMessages.SPANS;
         boolean isTrimmed = first < log.start();
         boolean isOverdue = first < ages.olderThan(rule.age().ms() + spanMs);
-        boolean isAppended = requests.expire(erasure, first, isTrimmed && isOverdue, "expired after " + rule.age());
+        boolean isAppended =
+                requests.expire(erasure, first, isTrimmed && isOverdue, "expired after " + rule.age(), mark.get());
         if (isAppended || isTrimmed) {
             dueMs.put(selection, clock.nowMs() + Math.min(MAX_STEP_MS, spanMs));
         } else {

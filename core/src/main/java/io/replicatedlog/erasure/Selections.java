@@ -10,10 +10,14 @@ import io.replicatedlog.streams.IndexBehindException;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.StreamSummary;
 import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.PatternMap;
+import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.syntax.StreamPattern;
 import io.replicatedlog.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /** Finds the entries that an erasure selects, through the index of streams where that is quicker than reading the log. */
@@ -123,40 +127,70 @@ record Selections(Log log, NamedStreams streams) {
     /** @param isComplete false if there may be more */
     record Count(long messages, long streams, boolean isComplete) {}
 
-    /** Counts the messages that an erasure of streams selects. Reads the index and the earlier erasures, but no message. */
+    /** Counts the messages that an erasure of streams selects. */
     Count count(Erasure erasure, Clock clock, long limitMs) {
+        return count(List.of(erasure.pattern()), _ -> erasure.before(), clock, limitMs);
+    }
+
+    /**
+     * Counts the messages of some streams, each below an offset of its own. Reads the index and the earlier erasures, but no message.
+     *
+     * @param before by the name of a stream
+     */
+    Count count(List<StreamPattern> patterns, ToLongFunction<String> before, Clock clock, long limitMs) {
         long untilMs = clock.nowMs() + limitMs;
-        Erasures earlier =
-                new Erasures().addFrom(log, 0, streams.named(Erasure.STREAM).end());
+        PatternMap<StreamPattern> counted = new PatternMap<>();
+        Erasures earlier = patterns.isEmpty()
+                ? new Erasures()
+                : new Erasures().addFrom(log, 0, streams.named(Erasure.STREAM).end());
         long messages = 0;
         long names = 0;
-        String start = erasure.pattern().start();
-        List<StreamSummary> some = streams.list(start, "", erasure.pattern().isPrefix() ? COUNTED_AT_ONCE : 1);
-        while (!some.isEmpty()) {
-            for (StreamSummary stream : some) {
-                long before = messages;
-                long[] offsets = {stream.first() - 1};
-                while (offsets.length > 0 && erasure.selects(stream.first(), stream.name())) {
-                    if (clock.nowMs() > untilMs) {
-                        return new Count(messages, names + Long.signum(messages - before), false);
+        for (StreamPattern pattern : patterns) {
+            List<StreamSummary> some = streams.list(pattern.start(), "", pattern.isPrefix() ? COUNTED_AT_ONCE : 1);
+            while (!some.isEmpty()) {
+                for (StreamSummary stream : some) {
+                    boolean isNew = pattern.covers(stream.name())
+                            && counted.around(StreamPattern.ofName(stream.name()))
+                                    .isEmpty();
+                    Count own = count(
+                            stream,
+                            isNew ? before.applyAsLong(stream.name()) : 0,
+                            earlier,
+                            () -> clock.nowMs() > untilMs);
+                    messages += own.messages();
+                    names += own.streams();
+                    if (!own.isComplete()) {
+                        return new Count(messages, names, false);
                     }
-                    offsets = streams.offsets(
-                            stream.name(), offsets[offsets.length - 1] + 1, erasure.before(), COUNTED_AT_ONCE);
-                    messages += LongStream.of(offsets)
-                            .filter(offset ->
-                                    !earlier.select(offset, stream.name()) && !isErasure(offset, stream.name()))
-                            .count();
                 }
-                names += Long.signum(messages - before);
+                some = some.size() < COUNTED_AT_ONCE
+                        ? List.of()
+                        : streams.list(pattern.start(), some.getLast().name(), COUNTED_AT_ONCE);
             }
-            some = some.size() < COUNTED_AT_ONCE
-                    ? List.of()
-                    : streams.list(start, some.getLast().name(), COUNTED_AT_ONCE);
+            counted.put(pattern, pattern);
         }
         return new Count(messages, names, true);
     }
 
-    private boolean isErasure(long offset, String stream) {
-        return Erasure.STREAM.equals(stream) && log.erasures(offset, offset + 1).length > 0;
+    private Count count(StreamSummary stream, long before, Erasures earlier, BooleanSupplier isLate) {
+        long messages = 0;
+        long[] offsets = {stream.first() - 1};
+        while (offsets.length > 0) {
+            if (isLate.getAsBoolean()) {
+                return new Count(messages, Long.signum(messages), false);
+            }
+            offsets = stream.first() < before
+                    ? streams.offsets(stream.name(), offsets[offsets.length - 1] + 1, before, COUNTED_AT_ONCE)
+                    : new long[0];
+            messages += LongStream.of(offsets)
+                    .filter(offset -> !earlier.select(offset, stream.name()) && !isListed(offset, stream.name()))
+                    .count();
+        }
+        return new Count(messages, Long.signum(messages), true);
+    }
+
+    private boolean isListed(long offset, String stream) {
+        return (Erasure.STREAM.equals(stream) || StreamName.RULES.equals(stream))
+                && log.erasures(offset, offset + 1).length > 0;
     }
 }

@@ -2,20 +2,23 @@ package io.replicatedlog.erasure;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.policy.StreamRules;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
-import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.Note;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.syntax.StreamPattern;
 import io.replicatedlog.time.Clock;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.logging.Logger;
 
 /**
  * Remembers where each {@linkplain StreamRules#selectionOf selection of expiry} has messages. After a trim only archives have them, and
@@ -28,17 +31,24 @@ final class UnexpiredMessages {
     /** A span collects the messages of this fraction of the age. */
     static final int SPANS = 100;
 
+    private static final Logger LOG = Logger.getLogger(UnexpiredMessages.class.getName());
+
+    /** Of unread trimmed entries. Each selection costs an erasure. */
+    private static final int MAX_SELECTIONS = 100_000;
+
     private static final long NOTE_PERIOD_MS = 60_000;
 
     private static final String EPOCH = " in epoch ";
 
-    private final StreamRules rules;
     private final ShownRecords shown;
     private final Note note;
     private final Clock clock;
 
     /** By selection, in the order of the log; none is empty. */
-    private final Map<String, Deque<Span>> spans = new TreeMap<>();
+    private final NavigableMap<String, Deque<Span>> spans = new TreeMap<>();
+
+    /** {@code null} before the first call of {@link #follow}. */
+    private StreamRules rules;
 
     private Optional<UUID> logId = Optional.empty();
 
@@ -64,24 +74,27 @@ final class UnexpiredMessages {
         }
     }
 
-    UnexpiredMessages(StreamRules rules, ShownRecords shown, Note note, Clock clock) {
-        this.rules = rules;
+    UnexpiredMessages(ShownRecords shown, Note note, Clock clock) {
         this.shown = shown;
         this.note = note;
         this.clock = clock;
     }
 
     /** Reads the new committed entries of the log with this id. */
-    void follow(UUID present) {
+    void follow(UUID present, StreamRules next) {
         if (!logId.equals(Optional.of(present))) {
             logId = Optional.of(present);
+            rules = next;
             remember();
         }
         forgetLostEntries();
+        if (!next.toString().equals(rules.toString())) {
+            changeTo(next);
+        }
         long nowMs = clock.nowMs();
         long start = shown.log().start();
         if (readEnd < start) {
-            rules.selections().forEach(selection -> add(selection, readEnd, start - 1, nowMs));
+            allSelections().forEach(selection -> add(selection, readEnd, start - 1, nowMs));
             readUpTo(start);
         }
         long end = shown.readers().end(ReadLevel.COMMITTED);
@@ -89,6 +102,39 @@ final class UnexpiredMessages {
             writeDownIfDue();
         }
         writeDownIfDue();
+    }
+
+    private List<String> allSelections() {
+        List<String> all = rules.selections().limit(MAX_SELECTIONS).toList();
+        if (all.size() == MAX_SELECTIONS) {
+            LOG.warning("The exceptions to wide rules of expiry make more than " + MAX_SELECTIONS
+                    + " selections, so some messages that are already trimmed may not expire in archives");
+        }
+        return all;
+    }
+
+    /** New selections need the log to be read again. For its trimmed part, each inherits the spans of the selection that it was a part of. */
+    private void changeTo(StreamRules next) {
+        StreamRules former = rules;
+        rules = next;
+        notedEnd = -1;
+        noteDueMs = Long.MIN_VALUE;
+        if (next.hasSelectionsOf(former)) {
+            return;
+        }
+        forgetFrom(Math.min(readEnd, shown.log().start()));
+        Map<String, Deque<Span>> trimmed = Map.copyOf(spans);
+        spans.clear();
+        for (String selection : readEnd == 0 ? List.<String>of() : allSelections()) {
+            former.selectionOf(selection)
+                    .<Collection<Span>>map(wider -> trimmed.getOrDefault(wider, new ArrayDeque<>()))
+                    .orElseGet(() -> List.of(new Span(0, readEnd - 1, 0)))
+                    .forEach(span -> addClosed(selection, span.first, span.last));
+        }
+    }
+
+    private void addClosed(String selection, long first, long last) {
+        spans.computeIfAbsent(selection, any -> new ArrayDeque<>()).add(new Span(first, last, Long.MIN_VALUE));
     }
 
     private void readUpTo(long end) {
@@ -99,13 +145,17 @@ final class UnexpiredMessages {
     /** A log that has lost its last entries gives their offsets to new ones, in a later epoch. */
     private void forgetLostEntries() {
         if (shown.log().epochBefore(readEnd) != readEpoch) {
-            readUpTo(shown.log().stepBack(readEnd, readEpoch));
-            spans.values().forEach(known -> {
-                known.removeIf(span -> span.first >= readEnd);
-                known.forEach(span -> span.last = Math.min(span.last, readEnd - 1));
-            });
-            spans.values().removeIf(Deque::isEmpty);
+            forgetFrom(shown.log().stepBack(readEnd, readEpoch));
         }
+    }
+
+    private void forgetFrom(long offset) {
+        readUpTo(offset);
+        spans.values().forEach(known -> {
+            known.removeIf(span -> span.first >= offset);
+            known.forEach(span -> span.last = Math.min(span.last, offset - 1));
+        });
+        spans.values().removeIf(Deque::isEmpty);
     }
 
     private boolean read(Records records, long nowMs) {
@@ -135,13 +185,16 @@ final class UnexpiredMessages {
 
     /** Forgets the messages that an erasure selects, if it covers their whole selection. */
     void forget(Erasure erasure) {
-        spans.forEach((selection, known) -> {
-            if (erasure.pattern().includes(StreamPattern.of(selection))) {
+        StreamPattern erased = erasure.pattern();
+        Map<String, Deque<Span>> near = spans.subMap(
+                erased.start(), true, erased.start() + (erased.isPrefix() ? Character.MAX_VALUE : ""), true);
+        near.forEach((selection, known) -> {
+            if (erased.includes(StreamPattern.of(selection))) {
                 known.removeIf(span -> span.last < erasure.before());
                 known.forEach(span -> span.first = Math.max(span.first, erasure.before()));
             }
         });
-        spans.values().removeIf(Deque::isEmpty);
+        near.values().removeIf(Deque::isEmpty);
     }
 
     /** The selections that may have messages. */
@@ -166,7 +219,7 @@ final class UnexpiredMessages {
 
     /** Begins the note. Release 0.11.0 wrote no epoch after it. */
     private String subject() {
-        return logId.orElseThrow() + " " + rules.protect() + " " + rules.expiryText();
+        return logId.orElseThrow() + " " + rules;
     }
 
     private void remember() {
@@ -179,8 +232,7 @@ final class UnexpiredMessages {
             readEnd = Long.parseLong(lines.get(1));
             for (String line : lines.subList(2, lines.size())) {
                 String[] parts = line.split(" ");
-                spans.computeIfAbsent(parts[0], any -> new ArrayDeque<>())
-                        .add(new Span(Long.parseLong(parts[1]), Long.parseLong(parts[2]), Long.MIN_VALUE));
+                addClosed(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]));
             }
         }
         notedEnd = readEnd;

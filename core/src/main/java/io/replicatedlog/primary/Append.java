@@ -106,6 +106,11 @@ public record Append(
         return ofOperator(messages, Erasure.STREAM, Entry.Kind.ERASURE, writer, logId, members);
     }
 
+    /** A change of the rules of the log with this id. */
+    public static Append ofRules(String message, String writer, UUID logId, int members) {
+        return ofOperator(List.of(message), StreamName.RULES, Entry.Kind.RULES, writer, logId, members);
+    }
+
     /** The record of a trim in the log with this id. */
     public static Append ofTrim(String message, String writer, UUID logId, int members) {
         return ofOperator(List.of(message), StreamName.TRIMS, Entry.Kind.MESSAGE, writer, logId, members);

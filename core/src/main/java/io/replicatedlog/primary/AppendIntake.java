@@ -1,6 +1,7 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
@@ -63,10 +64,19 @@ public record AppendIntake(
 
     /** As {@link #append(Append, OptionalInt)}, also while the secondaries have no room: the record of a trim precedes that trim. */
     public Append.Accepted appendToMakeRoom(Append append, OptionalInt timeoutMs) {
-        return append(
-                readOnlyMode.isOnlyFor(ReadOnlyMode.Cause.ROOM) ? new Appender(clock.nowMs()) : begin(),
-                append,
-                timeoutMs);
+        return append(beginToMakeRoom(), append, timeoutMs);
+    }
+
+    /** As {@link #append(Append, OptionalInt)}, unless the rules have changed since a mark. A change of the rules may make room. */
+    public Append.Accepted append(Append append, RulesMark checked, int timeoutMs) {
+        Appender appender = append.kind() == Entry.Kind.RULES ? beginToMakeRoom() : begin();
+        Append.Accepted accepted = primary.append(append, appender.deadlineMs(OptionalInt.of(timeoutMs)), checked);
+        appender.replicateAndForce();
+        return accepted;
+    }
+
+    private Appender beginToMakeRoom() {
+        return readOnlyMode.isOnlyFor(ReadOnlyMode.Cause.ROOM) ? new Appender(clock.nowMs()) : begin();
     }
 
     private static Append.Accepted append(Appender appender, Append append, OptionalInt timeoutMs) {
@@ -134,10 +144,9 @@ public record AppendIntake(
                         Reason.SKIPPED,
                         "An earlier append of this request has failed for now; send both again, in the same order");
             }
-            long deadlineMs = startMs + Math.min(timeoutMs.orElse(maxWaitMs), maxWaitMs);
             try {
                 epoch = epoch.or(primary::currentEpoch);
-                Append.Accepted one = primary.append(append, deadlineMs, epoch);
+                Append.Accepted one = primary.append(append, deadlineMs(timeoutMs), epoch);
                 epoch = Optional.of(one.epoch());
                 accepted.add(one);
                 return one;
@@ -145,6 +154,10 @@ public record AppendIntake(
                 isStopped = !isFinal(e);
                 throw e;
             }
+        }
+
+        private long deadlineMs(OptionalInt timeoutMs) {
+            return startMs + Math.min(timeoutMs.orElse(maxWaitMs), maxWaitMs);
         }
 
         /**

@@ -24,6 +24,16 @@ public final class InDoubtException extends ReplicatedLogException {
                 + ", but a majority has not answered since; repeat the trim");
     }
 
+    public static InDoubtException ofPartialTrim(long start) {
+        return new InDoubtException("The log starts at offset " + start
+                + ", because a majority has not stored a copy of its rules yet; repeat the trim");
+    }
+
+    public static InDoubtException ofRules(long offset) {
+        return new InDoubtException("A majority has not stored the change of the rules at offset " + offset
+                + " in time; it may still take effect, and can be repeated");
+    }
+
     public static InDoubtException ofMembers() {
         return new InDoubtException(
                 "The primary stepped down during the change of the members, which may or may not hold; repeat the request");

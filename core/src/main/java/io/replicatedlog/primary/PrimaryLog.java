@@ -83,12 +83,15 @@ public final class PrimaryLog {
     /** Of the last entry; 0 if there is none. Guarded by the monitor. */
     private long lastTimestamp;
 
+    /** The offset after the last change of the rules in this epoch; 0 for none. Guarded by the monitor. */
+    private long rulesEnd;
+
     /** Set when the node stops; no append or read is accepted afterwards. Guarded by the monitor. */
     private boolean closed;
 
     /**
-     * Held while an epoch starts, its members change or the log is trimmed, all of which force the disk. Taken before
-     * the monitor. Appends, acknowledgements and status requests never take it.
+     * Held while an epoch starts, its members change or the log is trimmed, all of which force the disk, and while the rules
+     * change. Taken before the monitor. Other appends, acknowledgements and status requests never take it.
      */
     private final ReentrantLock changing = new ReentrantLock();
 
@@ -152,6 +155,28 @@ public final class PrimaryLog {
      *     stored
      */
     public Append.Accepted append(Append append, long deadlineMs, Optional<Epoch> only) {
+        return append(append, deadlineMs, () -> requireEpoch(only));
+    }
+
+    /**
+     * As {@link #append(Append, long, Optional)}, for an erasure or a change of the rules.
+     *
+     * @throws RequestRefusedException also if the rules have changed since the mark
+     */
+    Append.Accepted append(Append append, long deadlineMs, RulesMark checked) {
+        if (append.kind() != Entry.Kind.RULES) {
+            return append(append, deadlineMs, () -> requireRules(checked));
+        }
+        changing.lock(); // a running trim would otherwise end after a new hold is committed
+        try {
+            return append(append, deadlineMs, () -> requireRules(checked));
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** @param only throws if the append must not be accepted now; runs under the monitor */
+    private Append.Accepted append(Append append, long deadlineMs, Runnable only) {
         try {
             return lookUpAndAccept(append, deadlineMs, only);
         } catch (RequestRefusedException e) {
@@ -164,7 +189,7 @@ public final class PrimaryLog {
     }
 
     /** Asks the indexes without the monitor, because they may wait for the disk. */
-    private Append.Accepted lookUpAndAccept(Append append, long deadlineMs, Optional<Epoch> only) {
+    private Append.Accepted lookUpAndAccept(Append append, long deadlineMs, Runnable only) {
         StreamTails.Lookup streams = tails.lookUp(append.streams());
         Optional<UsedKeys.Lookup> key = append.key().isEmpty()
                 ? Optional.empty()
@@ -183,11 +208,7 @@ public final class PrimaryLog {
 
     /** The steps of an append. Called under the monitor, so a condition still holds when the entries are written. */
     private Append.Accepted accept(
-            Append append,
-            StreamTails.Lookup streams,
-            Optional<UsedKeys.Lookup> key,
-            long deadlineMs,
-            Optional<Epoch> only) {
+            Append append, StreamTails.Lookup streams, Optional<UsedKeys.Lookup> key, long deadlineMs, Runnable only) {
         // Check that this node accepts the append.
         requireAccepting(append, only);
         Epoch epoch = current.id();
@@ -205,7 +226,7 @@ public final class PrimaryLog {
         if (!append.expectedEnds().isEmpty() && !append.expectedEnds().contains(log.end())) {
             throw new EndMovedException(append.expectedEnds(), log.end());
         }
-        if (append.kind() == Entry.Kind.MESSAGE) { // the limit of streams must not prevent an erasure
+        if (append.kind() == Entry.Kind.MESSAGE) { // the limit of streams must prevent no erasure and no hold
             tails.check(append.streams(), streams, log.start(), log.end());
         }
 
@@ -216,6 +237,7 @@ public final class PrimaryLog {
         tails.appended(append.streams(), streams, first);
         key.ifPresent(used -> keys.add(used, last));
         lastTimestamp = timestamp;
+        rulesEnd = append.kind() == Entry.Kind.RULES ? last + 1 : rulesEnd;
         pending.appended(first, last + 1);
         current.traced().add(last, append.trace());
         pending.forced(log.durable()); // counts the entries only if the log is in memory
@@ -230,7 +252,7 @@ public final class PrimaryLog {
         return lastTimestamp > nowMs + MAX_AHEAD_MS ? nowMs : Math.max(nowMs, lastTimestamp);
     }
 
-    private void requireAccepting(Append append, Optional<Epoch> only) {
+    private void requireAccepting(Append append, Runnable only) {
         if (closed) {
             throw new RequestRefusedException(Reason.STOPPING, "This node is stopping; try again in a moment");
         }
@@ -243,14 +265,34 @@ public final class PrimaryLog {
                             + " nodes is reached (replicatedlog.max-waiting-appends); try again later or with a"
                             + " lower w");
         }
-        Epoch epoch = current.id();
-        if (!only.orElse(epoch).equals(epoch)) {
-            throw new RequestRefusedException(Reason.READ_ONLY, "The epoch ended during this request; try again");
-        }
-        UUID logId = epoch.logId();
+        only.run();
+        UUID logId = current.id().logId();
         if (!append.logId().orElse(logId).equals(logId)) {
             throw new OtherLogException(append.logId().orElseThrow(), logId);
         }
+    }
+
+    private void requireEpoch(Optional<Epoch> only) {
+        if (only.filter(epoch -> !isCurrent(epoch)).isPresent()) {
+            throw new RequestRefusedException(Reason.READ_ONLY, "The epoch ended during this request; try again");
+        }
+    }
+
+    private synchronized void requireRules(RulesMark checked) {
+        requireEpoch(Optional.of(checked.epoch()));
+        if (rulesEnd > checked.end()) {
+            throw new RequestRefusedException(Reason.READ_ONLY, "The rules changed during this request; try again");
+        }
+    }
+
+    /**
+     * Marks the present end, below which the caller then reads the rules.
+     *
+     * @throws RequestRefusedException unless this node has an established epoch
+     */
+    public synchronized RulesMark markRules() {
+        requireEstablished();
+        return new RulesMark(current.id(), log.end());
     }
 
     /** The label of each record, with its key, stream, previous entry and writer. */
@@ -497,16 +539,17 @@ public final class PrimaryLog {
      *
      * @param before the new start; at or below the present start, nothing is trimmed
      * @return the start of the log
-     * @throws RequestRefusedException if the offset is above the committed one, or no epoch is established; nothing
-     *     was trimmed
+     * @throws RequestRefusedException if the offset is above the committed one, no epoch is established, or the rules
+     *     have changed since the mark; nothing was trimmed
      * @throws io.replicatedlog.log.LogFullException if the disk has no space to store the new start; nothing was
      *     trimmed
      * @throws io.replicatedlog.log.StorageException if that failed
      */
-    public long trim(long before) {
-        changing.lock(); // keeps another epoch from starting
+    public long trim(long before, RulesMark checked) {
+        changing.lock(); // keeps another epoch from starting, and the rules from changing
         try {
             requireEstablished();
+            requireRules(checked);
             long committed = pending.committed(); // never falls, also under the next primary
             if (before > committed) {
                 throw RequestRefusedException.notCommitted(committed, "be trimmed up to offset " + before);
@@ -668,6 +711,7 @@ public final class PrimaryLog {
         // Keys and conditions apply to all entries below the start, whichever epoch wrote them.
         keys.start(started.start());
         lastTimestamp = timestamp;
+        rulesEnd = 0;
         tails.start(started.start());
         rounds.start(started.others(), members.version().counter() > 0);
         pending.start(started.others(), List.copyOf(members.learners().keySet()));

@@ -30,7 +30,7 @@ public final class EntryJson {
         if (!entry.writer().isEmpty()) {
             json.append(",\"by\":").quote(entry.writer());
         }
-        if (entry.kind() != Entry.Kind.MESSAGE) {
+        if (entry.kind() == Entry.Kind.ERASED || entry.kind() == Entry.Kind.ERASURE) {
             json.append(entry.kind() == Entry.Kind.ERASED ? ",\"erased\":true" : ",\"erasure\":true");
         }
         json.append("}");

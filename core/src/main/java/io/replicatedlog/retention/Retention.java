@@ -1,27 +1,38 @@
 package io.replicatedlog.retention;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
 import io.replicatedlog.aging.MeasuredAges;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.policy.LoggedRules.Seen;
+import io.replicatedlog.policy.Policy;
+import io.replicatedlog.policy.RulesWriter;
+import io.replicatedlog.policy.RulesWriter.Cleared;
 import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.rulebook.Rule.Kind;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.settings.Keep;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
- * Trims the primary's log to its configured size and age: removes the oldest entries while the log is too large or they have reached
- * their {@linkplain MeasuredAges measured age}. Only committed entries are trimmed, none that a backup holds, and none below the
- * {@link MinimumAge}.
+ * Trims the primary's log to the size and age of its rules: removes the oldest entries while the log is too large or they have reached
+ * their {@linkplain MeasuredAges measured age}. Only committed entries are trimmed, none that a backup holds, and none that the
+ * {@link TrimGuards} keep.
  *
- * <p>Not thread-safe: run regularly, by one thread at a time, on primaries and secondaries.
+ * <p>Thread-safe; runs do not overlap. Run it regularly, on primaries and secondaries.
  */
 public final class Retention {
 
@@ -35,11 +46,14 @@ public final class Retention {
 
     private final Log log;
     private final PrimaryLog primary;
-    private final Limits limits;
-    private final MeasuredAges ages;
-    private final MinimumAge age;
+    private final Rules rules;
+    private final TrimGuards guards;
+    private final Executor disk;
 
-    /** True once the warning is logged that the minimum age keeps more than the size allows. */
+    /** Set during a run. Guards the fields below. */
+    private final AtomicBoolean isBusy = new AtomicBoolean();
+
+    /** True once the warning is logged that a rule keeps more than retention allows. */
     private boolean isExcessReported;
 
     /** The class of the last run's failure; empty after a success. */
@@ -53,17 +67,28 @@ public final class Retention {
      */
     public record Limits(OptionalLong bytes, OptionalLong ms) {
 
-        public boolean isNone() {
-            return bytes.isEmpty() && ms.isEmpty();
+        public static Limits of(Policy policy) {
+            return new Limits(policy.retention(Kind.RETENTION_BYTES), policy.retention(Kind.RETENTION));
         }
     }
 
-    public Retention(Log log, PrimaryLog primary, Limits limits, MinimumAge age, MeasuredAges ages) {
-        this.age = age;
-        this.log = log;
+    /**
+     * The rules at the primary.
+     *
+     * @param confirm fails unless a majority confirms that this node has no successor, which might have committed a hold
+     * @param clear as {@link RulesWriter#clearBefore}
+     */
+    public record Rules(
+            Supplier<Seen> see,
+            Supplier<CompletionStage<Void>> confirm,
+            BiFunction<Seen, Long, CompletionStage<Cleared>> clear) {}
+
+    public Retention(PrimaryLog primary, Rules rules, TrimGuards guards, Executor disk) {
+        this.log = guards.log();
         this.primary = primary;
-        this.limits = limits;
-        this.ages = ages;
+        this.rules = rules;
+        this.guards = guards;
+        this.disk = disk;
     }
 
     /**
@@ -71,34 +96,72 @@ public final class Retention {
      * again.
      */
     public void run() {
-        if (!primary.isEstablished()) {
-            return;
-        }
-        try {
-            long excess = limits.bytes().isPresent()
-                    ? endOfExcess(log.sizeInBytes() - limits.bytes().getAsLong())
-                    : 0;
-            long expired = limits.ms().isPresent() ? ages.olderThan(limits.ms().getAsLong()) : 0;
-            long old = age.allowed(Math.max(excess, Math.min(expired, primary.committed())));
-            if (old < excess && !isExcessReported) {
-                isExcessReported = true;
-                LOG.warning("The log exceeds replicatedlog.retention-bytes, because "
-                        + Keep.describe(age.keep().orElseThrow()) + " keeps its entries");
-            }
-            log.holds().trim(old, allowed -> {
-                primary.trim(allowed);
-                LOG.fine(() -> "Retention trimmed the log; it now starts at offset " + allowed);
-            });
-            failure = Optional.empty();
-        } catch (ReplicatedLogException e) {
-            report(e);
+        if (primary.isEstablished() && isBusy.compareAndSet(false, true)) {
+            Failure.staged(this::trim).whenComplete(checked((_, cause) -> {
+                if (cause == null) {
+                    failure = Optional.empty();
+                } else {
+                    report(Failure.unwrap(cause));
+                }
+                isBusy.set(false);
+            }));
         }
     }
 
-    private void report(ReplicatedLogException e) {
+    /** The number of entries that retention would delete now under other rules. May wait for the disk. */
+    public long preview(Policy policy) {
+        return Math.max(0, guards.allowed(policy, wanted(policy)) - log.start());
+    }
+
+    private CompletionStage<Void> trim() {
+        Seen seen = rules.see().get();
+        long before = seen.both().mapToLong(this::allowed).min().orElseThrow();
+        long start = log.start();
+        // In an idle log, each copy of the rules would age and cause the next one.
+        if (before <= start || before == start + 1 && seen.newest().book().neededFrom() == start) {
+            return CompletableFuture.completedStage(null);
+        }
+        return rules.confirm()
+                .get()
+                .thenComposeAsync(_ -> rules.clear().apply(seen, before), disk)
+                .thenAcceptAsync(
+                        cleared -> log.holds().trim(cleared.before(), allowed -> {
+                            primary.trim(allowed, cleared.mark());
+                            LOG.fine(() -> "Retention trimmed the log; it now starts at offset " + allowed);
+                        }),
+                        disk);
+    }
+
+    private long wanted(Policy policy) {
+        Limits limits = Limits.of(policy);
+        long excess = limits.bytes().isPresent()
+                ? endOfExcess(log.sizeInBytes() - limits.bytes().getAsLong())
+                : 0;
+        long expired =
+                limits.ms().isPresent() ? guards.ages().olderThan(limits.ms().getAsLong()) : 0;
+        return Math.max(excess, Math.min(expired, primary.committed()));
+    }
+
+    private long allowed(Policy policy) {
+        long wanted = wanted(policy);
+        long old = guards.oldEnough(policy, wanted);
+        Optional<TrimGuards.Held> held = guards.firstHeld(policy, old);
+        boolean isKept =
+                held.isPresent() || old < wanted && Limits.of(policy).bytes().isPresent();
+        if (isKept && !isExcessReported) {
+            isExcessReported = true;
+            LOG.warning("The log exceeds its retention, because "
+                    + held.map(hold -> "the rule hold " + hold.streams())
+                            .orElseGet(() -> policy.describe(policy.keep().orElseThrow()))
+                    + " keeps its entries");
+        }
+        return held.map(TrimGuards.Held::offset).orElse(old);
+    }
+
+    private void report(Throwable e) {
         boolean isEpochOver = e instanceof RequestRefusedException refused && refused.reason() == Reason.READ_ONLY;
         if (isEpochOver || e instanceof TrimmedException) {
-            LOG.log(FINE, "Retention skipped: the epoch has ended, or another trim came first", e);
+            LOG.log(FINE, "Retention skipped: the epoch or the rules have changed, or another trim came first", e);
             return;
         }
         boolean isNew = !failure.equals(Optional.of(e.getClass()));

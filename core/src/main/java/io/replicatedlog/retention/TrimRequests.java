@@ -1,21 +1,23 @@
 package io.replicatedlog.retention;
 
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.ReplicatedLogException;
+import io.replicatedlog.policy.LoggedRules.Seen;
+import io.replicatedlog.policy.Policy;
+import io.replicatedlog.policy.RulesWriter;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.primary.RulesMark;
 import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.settings.Keep;
 import io.replicatedlog.syntax.StreamName;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -24,7 +26,7 @@ import java.util.logging.Logger;
 /**
  * Checks, records and carries out the trims of operators, at the primary. Each method may wait for the disk. Thread-safe.
  *
- * <p>With a {@link MinimumAge}, the record is an entry of {@link StreamName#TRIMS}, and is stored before any entry is deleted.
+ * <p>With a minimum age, the record is an entry of {@link StreamName#TRIMS}, and is stored before any entry is deleted.
  * A full disk must not prevent the trim that frees it. So a majority gets only a moment for the record, and a primary without
  * space appends the record afterwards.
  */
@@ -37,11 +39,12 @@ public final class TrimRequests {
     private final Log log;
     private final AppendIntake intake;
     private final PrimaryLog primary;
-    private final MinimumAge age;
+    private final RulesWriter rules;
+    private final TrimGuards guards;
     private final Executor disk;
 
     /** A trim that has passed its checks. It deletes the entries from {@code from} to below {@code before}, which may be none. */
-    public record Checked(UUID logId, long from, long before) {
+    public record Checked(Seen rules, long from, long before) {
 
         public long entries() {
             return Math.max(0, before - from);
@@ -51,39 +54,74 @@ public final class TrimRequests {
     /** @param recorded the offset of the trim's record; empty if the log has none */
     public record Done(long start, OptionalLong recorded) {}
 
-    public TrimRequests(Log log, AppendIntake intake, MinimumAge age, Executor disk) {
-        this.log = log;
-        this.intake = intake;
+    /** The part of a trim that loses no rule. */
+    private record Step(RulesMark mark, long from, long before) {}
+
+    public TrimRequests(RulesWriter rules, TrimGuards guards, Executor disk) {
+        this.log = guards.log();
+        this.intake = rules.intake();
         this.primary = intake.primary();
-        this.age = age;
+        this.rules = rules;
+        this.guards = guards;
         this.disk = disk;
     }
 
-    /** @throws RequestRefusedException if the entries are not committed, or are too young */
+    /**
+     * Call it once a majority has confirmed the epoch, because a successor might have committed a hold.
+     *
+     * @throws RequestRefusedException if the entries are not committed, or are held
+     * @throws TooYoungException if they have not reached the minimum age
+     */
     public Checked check(long before) {
-        UUID logId = primary.currentEpoch()
-                .filter(any -> primary.isEstablished())
-                .map(Epoch::logId)
-                .orElseThrow(() -> new RequestRefusedException(
-                        Reason.READ_ONLY, "The primary is recovering; try again in a moment"));
+        Seen seen = rules.see();
         long committed = primary.committed();
         if (before > committed) {
             throw RequestRefusedException.notCommitted(committed, "be trimmed up to offset " + before);
         }
-        long allowed = age.allowed(before);
-        if (allowed < before) {
-            throw new TooYoungException(
-                    age.keep().map(Keep::describe).orElseThrow(),
-                    before,
-                    allowed,
-                    age.ages().ageMs(allowed));
-        }
-        return new Checked(logId, log.start(), before);
+        seen.both().forEach(policy -> requireAllowed(policy, before));
+        return new Checked(seen, log.start(), before);
     }
 
-    /** @param writer the name of the operator's token; empty for none */
+    private void requireAllowed(Policy policy, long before) {
+        long old = guards.oldEnough(policy, before);
+        guards.firstHeld(policy, old).ifPresent(held -> {
+            throw new RequestRefusedException(
+                    Reason.CANNOT_TRIM,
+                    "The log cannot be trimmed up to offset " + before + ", even by force: the rule hold "
+                            + held.streams() + " keeps the entries from offset " + held.offset()
+                            + " on. Nothing was deleted");
+        });
+        if (old < before) {
+            throw new TooYoungException(
+                    policy.describe(policy.keep().orElseThrow()),
+                    before,
+                    old,
+                    guards.ages().ageMs(old));
+        }
+    }
+
+    /**
+     * @param writer the name of the operator's token; empty for none
+     * @return fails with an {@link InDoubtException} if only a part was trimmed, because no copy of the rules could be committed
+     */
     public CompletionStage<Done> carryOut(Checked trim, String writer) {
-        if (age.keep().isEmpty() || trim.entries() == 0) {
+        boolean isRecorded =
+                trim.rules().both().anyMatch(policy -> policy.keep().isPresent());
+        return rules.clearBefore(trim.rules(), trim.before())
+                .thenComposeAsync(
+                        cleared ->
+                                carryOut(new Step(cleared.mark(), trim.from(), cleared.before()), isRecorded, writer),
+                        disk)
+                .thenApply(done -> {
+                    if (done.start() < trim.before()) {
+                        throw InDoubtException.ofPartialTrim(done.start());
+                    }
+                    return done;
+                });
+    }
+
+    private CompletionStage<Done> carryOut(Step trim, boolean isRecorded, String writer) {
+        if (!isRecorded || trim.before() <= trim.from()) {
             return CompletableFuture.completedStage(new Done(trim(trim, writer), OptionalLong.empty()));
         }
         try {
@@ -103,7 +141,7 @@ public final class TrimRequests {
         }
     }
 
-    private CompletionStage<Done> recordAfterwards(Checked trim, String writer, long start) {
+    private CompletionStage<Done> recordAfterwards(Step trim, String writer, long start) {
         CompletionStage<Outcome> recorded;
         try {
             recorded = record(trim, writer);
@@ -119,16 +157,17 @@ public final class TrimRequests {
         });
     }
 
-    private CompletionStage<Outcome> record(Checked trim, String writer) {
+    private CompletionStage<Outcome> record(Step trim, String writer) {
         String message = "{\"from\":" + trim.from() + ",\"before\":" + trim.before() + "}";
         int members = primary.members().map(all -> all.list().size()).orElse(1);
-        return intake.appendToMakeRoom(Append.ofTrim(message, writer, trim.logId(), members), OptionalInt.of(RECORD_MS))
+        return intake.appendToMakeRoom(
+                        Append.ofTrim(message, writer, trim.mark().epoch().logId(), members), OptionalInt.of(RECORD_MS))
                 .outcome();
     }
 
-    private long trim(Checked trim, String writer) {
-        long start = primary.trim(trim.before());
-        if (trim.entries() > 0) {
+    private long trim(Step trim, String writer) {
+        long start = primary.trim(trim.before(), trim.mark());
+        if (trim.before() > trim.from()) {
             LOG.info(() -> "Trimmed the entries from offset " + trim.from() + " to before " + trim.before()
                     + ", on a command" + (writer.isEmpty() ? " without a token's name" : " of " + LogText.of(writer)));
         }

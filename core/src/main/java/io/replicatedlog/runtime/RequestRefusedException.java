@@ -31,12 +31,14 @@ public final class RequestRefusedException extends ReplicatedLogException {
         MEMBERS_UNCHANGED,
         /** The named node cannot become the primary now. */
         CANNOT_LEAD,
-        /** The trim would delete protected or unread entries, and is not forced. */
+        /** The trim would delete held entries, or protected or unread ones without force. */
         CANNOT_TRIM,
         /** The members or the entry do not allow an erasure. */
         CANNOT_ERASE,
         /** The selection of an erasure has no message. */
         NOTHING_TO_ERASE,
+        /** The other rules, the settings or the members do not allow a change of the rules. */
+        CANNOT_CHANGE_RULES,
         /** The consumer has no position, or is deleted. */
         NO_SUCH_CONSUMER,
         /** The consumer's position or its owner does not allow the change. */

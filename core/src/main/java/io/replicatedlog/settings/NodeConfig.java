@@ -136,13 +136,6 @@ public record NodeConfig(
         NONE
     }
 
-    /** The setting that forbids the testing API to empty the log, for a message; empty if there is none. */
-    public Optional<String> settingAgainstEmptying() {
-        return storage.keep()
-                .map(Keep::describe)
-                .or(() -> Optional.of(NO_NEW_LOG).filter(any -> forbidsEmptyLog));
-    }
-
     /** Returns whether the cluster has no other node. */
     public boolean isAlone() {
         return members.size() == 1;

@@ -1,7 +1,5 @@
 package io.replicatedlog.settings;
 
-import io.replicatedlog.log.RetentionAge;
-import io.replicatedlog.syntax.Age;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -15,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -330,60 +327,20 @@ public final class NodeConfigReader {
         if (!value.equals("file") && !value.equals("memory")) {
             throw new ConfigurationException(property, value, "file or memory");
         }
-        Optional<Age> keep = Keep.read(this::value);
-        StreamRules rules = StreamRules.read(this::value);
-        OptionalLong retentionBytes = retentionBytes(keep);
-        OptionalLong retentionMs = retentionMs(keep);
-        if (keep.isEmpty() && (retentionBytes.isPresent() || retentionMs.isPresent())) {
-            rules.rejectRetention();
-        }
+        RuleSettings rules = RuleSettings.read(this::value);
         return new StorageConfig(
                 value.equals("file") ? Optional.of(dataDirectory()) : Optional.empty(),
                 number("replicatedlog.max-log-bytes", heapBytes / 2, 1, heapBytes / 4 * 3),
                 number("replicatedlog.segment-bytes", 128 * MIB, 4096, 1024 * MIB),
                 number("replicatedlog.disk-reserve-bytes", 4L * MIB, 0, Long.MAX_VALUE / 4),
                 number("replicatedlog.disk-timeout-ms", 5_000, 100, 600_000),
-                retentionBytes,
-                retentionMs,
-                keep,
+                rules,
                 new StorageConfig.Scrub(
                         number("replicatedlog.scrub-period-ms", DAY_MS, 0, 365 * DAY_MS),
                         number("replicatedlog.scrub-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB)),
                 new StorageConfig.Erase(
                         number("replicatedlog.erase-period-ms", 300_000L, 100, DAY_MS),
-                        number("replicatedlog.erase-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB),
-                        rules));
-    }
-
-    private OptionalLong retentionBytes(Optional<Age> keep) {
-        String property = "replicatedlog.retention-bytes";
-        Optional<String> value = value(property).map(String::strip);
-        if (value.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        long bytes = number(property, value.get(), "a whole number", 4096, Long.MAX_VALUE / 4);
-        keep.filter(Age::isForever).ifPresent(forever -> {
-            throw contradicts(forever, property, value.get(), "no value");
-        });
-        return OptionalLong.of(bytes);
-    }
-
-    private OptionalLong retentionMs(Optional<Age> keep) {
-        Optional<RetentionAge> configured = RetentionAge.read(source, ConfigurationException::new);
-        if (configured.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        RetentionAge age = configured.get();
-        keep.filter(least -> age.ms() < least.ms()).ifPresent(least -> {
-            String allowed = least.isForever() ? "no value" : "at least " + least.text();
-            throw contradicts(least, RetentionAge.PROPERTY, age.text(), allowed);
-        });
-        return OptionalLong.of(age.ms());
-    }
-
-    /** A retention that contradicts the minimum age is a mistake. */
-    private static ConfigurationException contradicts(Age keep, String property, String value, String allowed) {
-        return new ConfigurationException(property, value, allowed + ", because of " + Keep.describe(keep));
+                        number("replicatedlog.erase-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB)));
     }
 
     private Path dataDirectory() {
@@ -555,7 +512,7 @@ public final class NodeConfigReader {
                 .orElse(defaultValue);
     }
 
-    private static long number(String property, String value, String what, long min, long max) {
+    static long number(String property, String value, String what, long min, long max) {
         try {
             long number = Long.parseLong(value);
             if (number >= min && number <= max) {

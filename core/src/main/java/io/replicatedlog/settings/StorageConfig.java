@@ -1,9 +1,7 @@
 package io.replicatedlog.settings;
 
-import io.replicatedlog.syntax.Age;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The storage settings of this node.
@@ -14,9 +12,6 @@ import java.util.OptionalLong;
  * @param reserveBytes how much free space must remain on the disk
  * @param diskTimeoutMs how long a call to the disk may take before this node reports itself as not alive, in
  *     milliseconds
- * @param retentionBytes how many bytes of records are kept; empty for all
- * @param retentionMs how long entries are kept, in milliseconds; empty for ever
- * @param keep empty if a trim may delete entries of any age
  */
 public record StorageConfig(
         Optional<Path> directory,
@@ -24,9 +19,7 @@ public record StorageConfig(
         int segmentBytes,
         long reserveBytes,
         int diskTimeoutMs,
-        OptionalLong retentionBytes,
-        OptionalLong retentionMs,
-        Optional<Age> keep,
+        RuleSettings rules,
         Scrub scrub,
         Erase erase) {
 
@@ -36,7 +29,7 @@ public record StorageConfig(
      * @param periodMs the shortest time from one rewrite of files for erasures to the next
      * @param bytesPerSecond the highest rate of a rewrite
      */
-    public record Erase(long periodMs, long bytesPerSecond, StreamRules rules) {}
+    public record Erase(long periodMs, long bytesPerSecond) {}
 
     /**
      * The settings of the regular check of stored files for damage.

@@ -27,9 +27,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /**
  * The log and the identity of this node, in memory or in files. Files are monitored: a failure or an unresponsive disk
@@ -347,10 +349,16 @@ public final class Storage implements AutoCloseable {
      */
     public record Erasing(int pending, long doneBefore) {}
 
-    /** Does not wait for the disk. */
-    public Erasing erasing() {
+    /**
+     * Does not wait for the disk.
+     *
+     * @param isChangeOfRules tests an offset that the log lists among its erasures
+     */
+    public Erasing erasing(LongPredicate isChangeOfRules) {
         long end = log.end();
-        long[] pending = log.erasures(log.erasedUntil(), end);
+        long[] pending = LongStream.of(log.erasures(log.erasedUntil(), end))
+                .filter(isChangeOfRules.negate())
+                .toArray();
         return new Erasing(pending.length, pending.length == 0 ? end : pending[0]);
     }
 

@@ -12,15 +12,17 @@ import io.replicatedlog.erasure.ErasureRequests.Preview;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.policy.LoggedRules;
+import io.replicatedlog.policy.RulesWriter;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.rulebook.Rule;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.BackupStream;
 import io.replicatedlog.storage.Note;
 import io.replicatedlog.storage.Storage;
@@ -71,11 +73,11 @@ class ErasingNodeTest extends LoneNode {
                         tuple("afterwards", "shop"));
         assertThat(messages("customer-1")).containsExactly("afterwards");
         assertThat(files()).contains("a secret");
-        assertThat(node.storage().erasing()).isEqualTo(new Storage.Erasing(1, 2));
+        assertThat(node.erasing()).isEqualTo(new Storage.Erasing(1, 2));
 
         time.advance(2_000);
         assertThat(files()).doesNotContain("secret");
-        assertThat(node.storage().erasing()).isEqualTo(new Storage.Erasing(0, 4));
+        assertThat(node.erasing()).isEqualTo(new Storage.Erasing(0, 4));
     }
 
     @Test
@@ -83,7 +85,7 @@ class ErasingNodeTest extends LoneNode {
         start();
         append("mail", "a secret");
         append("mail", "kept");
-        node.primaryLog().trim(1);
+        trimTo(1);
 
         time.advance(20_000);
 
@@ -232,7 +234,7 @@ class ErasingNodeTest extends LoneNode {
                         .ofStreams("customer-", Optional.empty(), false)
                         .append(CAUSE));
         append("customer-2", "kept");
-        node.primaryLog().trim(1);
+        trimTo(1);
         assertThatThrownBy(() -> erase("customer-1")).hasMessageContaining("--trimmed");
 
         finish(node.erasures().ofStreams("customer-1", Optional.empty(), true).append(CAUSE));
@@ -279,7 +281,7 @@ class ErasingNodeTest extends LoneNode {
         start();
         append("mail-1", "old");
 
-        assertThat(node.erasures().expire(new Erasure(stream, 1), 0, isTrimmed, "expired"))
+        assertThat(node.erasures().expire(new Erasure(stream, 1), 0, isTrimmed, "expired", node.primaryLog().markRules()))
                 .isEqualTo(isAppended);
         assertThat(node.storage().log().end()).isEqualTo(isAppended ? 2 : 1);
     }
@@ -321,7 +323,7 @@ class ErasingNodeTest extends LoneNode {
                     .ofEntry(Long.parseLong(offset), false, any -> {})
                     .append(CAUSE));
         }
-        node.primaryLog().trim(start);
+        trimTo(start);
 
         time.advance(3_600_000 - 15_000);
         assertThat(expiries()).isEqualTo(erasures == 2 ? 1 : 0);
@@ -337,16 +339,21 @@ class ErasingNodeTest extends LoneNode {
         start();
         append("mail", "old");
         ManualTime clock = new ManualTime();
-        settings.put("replicatedlog.expire", "mail=1h");
-        StreamRules rules = StreamRules.read(name -> Optional.ofNullable(settings.get(name)));
         PrimaryLog primary = node.primaryLog();
+        LoggedRules.Source source = new LoggedRules.Source(
+                node.storage().log(),
+                primary::committed,
+                primary::logId,
+                List.of(Rule.parse("expire mail 1h")),
+                List::of);
+        RulesWriter rules = new RulesWriter(new LoggedRules(source, Note.inMemory()), node.intake());
         MeasuredAges ages = new MeasuredAges(
                 new MeasuredAges.Source(node.storage().log(), primary::committed, primary::logId),
                 Note.inMemory(),
                 List.of(),
                 clock);
         ages.observe();
-        Expiry expiry = new Expiry(rules, node.storage(), node.shown(), primary, node.erasures(), ages, clock);
+        Expiry expiry = new Expiry(rules, node.storage(), node.shown(), node.erasures(), ages, clock);
 
         for (int run = 0; run < 3; run++) {
             expiry.run();
@@ -396,7 +403,7 @@ class ErasingNodeTest extends LoneNode {
         settings.put("replicatedlog.protect", " audit-* ,ledger,");
         start();
         List.of("audit-1", "ledger", "ledger-2", "other").forEach(stream -> append(stream, "in " + stream));
-        node.primaryLog().trim(1);
+        trimTo(1);
 
         for (String streams : List.of("audit-1", "audit-9*", "audit-*", "a*")) {
             assertThatThrownBy(() -> node.erasures().ofStreams(streams, Optional.empty(), true))
@@ -452,7 +459,7 @@ class ErasingNodeTest extends LoneNode {
         append("customer-1", "a secret");
         append("failed:mailer", "{\"stream\":\"customer-1\",\"offset\":0,\"message\":\"a secret\"}");
         time.advance(1_000);
-        node.primaryLog().trim(1);
+        trimTo(1);
 
         erase("customer-1");
 
@@ -474,7 +481,7 @@ class ErasingNodeTest extends LoneNode {
                 "{\"stream\":\"failed:mailer\",\"offset\":1,\"message\":\"" + first.replace("\"", "\\\"") + "\"}");
         append("customer-1", "another secret");
         time.advance(1_000);
-        node.primaryLog().trim(2);
+        trimTo(2);
         EntrySource records = node.streams().named("failed:alerts");
         assertThat(records.page(2, 10, Long.MAX_VALUE).entries()).hasSize(1);
 
@@ -489,11 +496,11 @@ class ErasingNodeTest extends LoneNode {
         start();
         List.of("mail-1", "mail-le", "mail-legal-1", "mail-list").forEach(stream -> append(stream, "in " + stream));
         time.advance(70_000);
-        node.primaryLog().trim(3);
+        trimTo(3);
         start();
 
         time.advance(3_600_000);
-        node.primaryLog().trim(4);
+        trimTo(4);
         time.advance(3_600_000);
 
         assertThat(messages(Erasure.STREAM))

@@ -3,12 +3,13 @@ package io.replicatedlog.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.consumers.SampleConsumerLog;
-import io.replicatedlog.settings.StreamRules;
+import io.replicatedlog.policy.SampleRules;
+import io.replicatedlog.policy.StreamRules;
 import io.replicatedlog.storage.Note;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.time.ManualTime;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,8 @@ class UnexpiredMessagesTest {
     private final SampleConsumerLog sample = new SampleConsumerLog();
     private final ManualTime time = new ManualTime();
     private final Note note = Note.inMemory();
-    private final UnexpiredMessages unexpired = open("mail=100s,cart=100s");
+    private final UnexpiredMessages unexpired = open();
+    private final StreamRules rules = expiring("mail=100s,cart=100s");
 
     /** The spans are 0 to 1, 2 and 3. */
     @ParameterizedTest
@@ -30,7 +32,7 @@ class UnexpiredMessagesTest {
     void shouldKeepWhatHasNotExpired(long before) {
         for (long pauseMs : List.of(1_000L, 1_001L, 1_001L, 0L)) {
             sample.append("mail", "m");
-            unexpired.follow(LOG);
+            unexpired.follow(LOG, rules);
             time.advance(pauseMs);
         }
 
@@ -45,10 +47,10 @@ class UnexpiredMessagesTest {
     void shouldForgetOnlyWhatAnErasureInTheLogCovers(String streams, long before, String selections) {
         sample.append("mail", "m");
         sample.append("cart", "m");
-        unexpired.follow(LOG);
+        unexpired.follow(LOG, rules);
 
         sample.append(Erasure.STREAM, new Erasure(streams, before).message(""));
-        unexpired.follow(LOG);
+        unexpired.follow(LOG, rules);
 
         assertThat(unexpired.selections()).containsExactly(selections.split(" "));
     }
@@ -58,7 +60,7 @@ class UnexpiredMessagesTest {
         List.of("other", "other", "other").forEach(stream -> sample.append(stream, "m"));
         sample.stored.trim(2);
 
-        unexpired.follow(LOG);
+        unexpired.follow(LOG, rules);
 
         assertThat(unexpired.selections()).containsExactly("cart", "mail");
         assertThat(unexpired.first("mail")).isZero();
@@ -71,11 +73,11 @@ class UnexpiredMessagesTest {
     void shouldTrustItsNoteOnlyForTheSameLogAndRules(long log, String age, String selections) {
         sample.append("mail", "m");
         sample.append("other", "m");
-        unexpired.follow(LOG);
+        unexpired.follow(LOG, rules);
         sample.stored.trim(2);
 
-        UnexpiredMessages restarted = open("mail=100s,cart=" + age);
-        restarted.follow(new UUID(1, log));
+        UnexpiredMessages restarted = open();
+        restarted.follow(new UUID(1, log), expiring("mail=100s,cart=" + age));
 
         assertThat(restarted.selections()).containsExactly(selections.split(" "));
     }
@@ -83,19 +85,38 @@ class UnexpiredMessagesTest {
     @Test
     void shouldReadAReplacedLogAnew() {
         sample.append("mail", "m");
-        unexpired.follow(LOG);
+        unexpired.follow(LOG, rules);
         unexpired.forget(new Erasure("mail", 1));
         long cart = sample.append("cart", "m");
-        unexpired.follow(LOG);
+        unexpired.follow(LOG, rules);
         sample.erase(cart);
 
-        unexpired.follow(new UUID(1, 2));
+        unexpired.follow(new UUID(1, 2), rules);
 
         assertThat(unexpired.selections()).containsExactly("mail");
     }
 
-    private UnexpiredMessages open(String expire) {
-        StreamRules rules = StreamRules.read(name -> Optional.of(expire).filter(any -> name.endsWith(".expire")));
-        return new UnexpiredMessages(rules, sample.log.shown(), note, time);
+    @Test
+    void shouldKeepWhatItKnowsOfTrimmedEntriesWhenTheRulesChange() {
+        sample.append("mail", "m");
+        sample.append("other", "m");
+        unexpired.follow(LOG, rules);
+        sample.stored.trim(2);
+        sample.append("note", "m");
+
+        unexpired.follow(LOG, expiring("mail=100s,cart=100s,note=100s"));
+
+        assertThat(unexpired.selections()).containsExactly("mail", "note");
+        assertThat(unexpired.first("note"))
+                .as("a new rule may have trimmed messages")
+                .isZero();
+    }
+
+    private UnexpiredMessages open() {
+        return new UnexpiredMessages(sample.log.shown(), note, time);
+    }
+
+    private static StreamRules expiring(String expire) {
+        return SampleRules.of(Map.of("replicatedlog.expire", expire)).streams();
     }
 }

@@ -31,22 +31,22 @@ class PrimaryLogTrimTest {
 
     @Test
     void shouldTrimCommittedEntries() {
-        assertThat(node.primary.trim(3)).isEqualTo(3);
+        assertThat(node.primary.trim(3, node.primary.markRules())).isEqualTo(3);
 
         assertThat(messages(log)).containsExactly("d");
     }
 
     @Test
     void shouldReturnTheCurrentStartIfTheEntriesWereTrimmed() {
-        node.primary.trim(2);
+        node.primary.trim(2, node.primary.markRules());
 
-        assertThat(node.primary.trim(1)).isEqualTo(2);
-        assertThat(node.primary.trim(2)).isEqualTo(2);
+        assertThat(node.primary.trim(1, node.primary.markRules())).isEqualTo(2);
+        assertThat(node.primary.trim(2, node.primary.markRules())).isEqualTo(2);
     }
 
     @Test
     void shouldRefuseToTrimUncommittedEntries() {
-        assertThatThrownBy(() -> node.primary.trim(4))
+        assertThatThrownBy(() -> node.primary.trim(4, node.primary.markRules()))
                 .isInstanceOfSatisfying(
                         RequestRefusedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Reason.NOT_COMMITTED))
@@ -59,7 +59,7 @@ class PrimaryLogTrimTest {
     void shouldRefuseToTrimWithoutAnEpoch() {
         node.primary.stepDown("over");
 
-        assertThatThrownBy(() -> node.primary.trim(1))
+        assertThatThrownBy(() -> node.primary.trim(1, node.primary.markRules()))
                 .isInstanceOfSatisfying(
                         RequestRefusedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Reason.READ_ONLY));
@@ -69,7 +69,7 @@ class PrimaryLogTrimTest {
 
     @Test
     void shouldSendItsStartAndTheEntriesFromThere() {
-        node.primary.trim(2);
+        node.primary.trim(2, node.primary.markRules());
 
         Batch probe = node.read(new ReplicationProgress.Call(4, 0, 0));
         assertThat(probe.logStart()).isEqualTo(2);

@@ -11,7 +11,6 @@ import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.primary.SamplePrimary;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -93,11 +92,6 @@ class RetainedBytesTest {
     }
 
     private static Retention retention(SamplePrimary node) {
-        return new Retention(
-                node.log,
-                node.primary,
-                new Retention.Limits(OptionalLong.of(KEPT_BYTES), OptionalLong.empty()),
-                new MinimumAge(Optional.empty(), node.log, node.ages),
-                node.ages);
+        return SampleRetention.of(node, new Retention.Limits(OptionalLong.of(KEPT_BYTES), OptionalLong.empty()), null);
     }
 }

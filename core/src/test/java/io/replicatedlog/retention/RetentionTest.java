@@ -10,11 +10,10 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.syntax.Age;
 import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,9 +88,8 @@ class RetentionTest {
         Retention.Limits limits = new Retention.Limits(
                 entries == null ? NONE : OptionalLong.of(entries * node.log.sizeInBytes() / 4),
                 ms == null ? NONE : OptionalLong.of(ms));
-        MinimumAge age = new MinimumAge(Optional.ofNullable(keep).map(Age::of), node.log, node.ages);
 
-        new Retention(node.log, node.primary, limits, age, node.ages).run();
+        SampleRetention.of(node, limits, keep).run();
 
         assertThat(node.log.start()).isEqualTo(start);
     }
@@ -155,6 +153,20 @@ class RetentionTest {
         assertThat(node.log.start()).isZero();
     }
 
+    /** A successor may have committed a hold. */
+    @Test
+    void shouldTrimOnlyOnceAMajorityHasConfirmedTheEpoch() {
+        append("a");
+        CompletableFuture<Void> confirmed = new CompletableFuture<>();
+
+        SampleRetention.of(node, new Retention.Limits(OptionalLong.of(0), NONE), null, confirmed)
+                .run();
+
+        assertThat(node.log.start()).isZero();
+        confirmed.complete(null);
+        assertThat(node.log.start()).isEqualTo(1);
+    }
+
     @Test
     void shouldLogAFullDiskOnce() {
         boolean[] isFull = {true};
@@ -168,12 +180,7 @@ class RetentionTest {
         SamplePrimary other = new SamplePrimary(full).establish(FIRST);
         other.append("a", 1);
         other.acknowledge(1, FIRST, 1);
-        Retention retention = new Retention(
-                full,
-                other.primary,
-                new Retention.Limits(OptionalLong.of(0), NONE),
-                new MinimumAge(Optional.empty(), full, other.ages),
-                other.ages);
+        Retention retention = SampleRetention.of(other, new Retention.Limits(OptionalLong.of(0), NONE), null);
         try (LogLines lines = new LogLines(Retention.class)) {
             retention.run();
             retention.run();
@@ -193,11 +200,6 @@ class RetentionTest {
     }
 
     private Retention keeps(OptionalLong bytes, OptionalLong ms) {
-        return new Retention(
-                node.log,
-                node.primary,
-                new Retention.Limits(bytes, ms),
-                new MinimumAge(Optional.empty(), node.log, node.ages),
-                node.ages);
+        return SampleRetention.of(node, new Retention.Limits(bytes, ms), null);
     }
 }

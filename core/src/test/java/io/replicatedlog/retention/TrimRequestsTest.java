@@ -7,11 +7,10 @@ import io.replicatedlog.erasure.LoneNode;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.policy.RulesWriter;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.syntax.Age;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,7 @@ class TrimRequestsTest extends LoneNode {
         startWithTwoOldEntries(keep);
 
         assertThat(node.trims().check(2).entries()).isEqualTo(2);
-        assertRefused(Reason.NOT_COMMITTED, () -> node.trims().check(3));
+        assertRefused(Reason.NOT_COMMITTED, () -> node.trims().check(log().end() + 1));
         node.primaryLog().stepDown("over");
         assertRefused(Reason.READ_ONLY, () -> node.trims().check(2));
         assertThat(log().start()).isZero();
@@ -42,7 +41,10 @@ class TrimRequestsTest extends LoneNode {
     @Test
     void shouldDeleteNothingBeforeTheDiskHasTheRecord() {
         startWithTwoOldEntries("60s");
-        TrimRequests trims = new TrimRequests(log(), intakeThatNeverForces(), minimumAge(), Runnable::run);
+        TrimRequests trims = new TrimRequests(
+                new RulesWriter(node.rules(), intakeThatNeverForces()),
+                new TrimGuards(log(), node.streams(), node.ages()),
+                Runnable::run);
 
         CompletionStage<TrimRequests.Done> done = trims.carryOut(trims.check(2), "alice");
         time.advance(2_000);
@@ -53,19 +55,16 @@ class TrimRequestsTest extends LoneNode {
     }
 
     private void startWithTwoOldEntries(String keep) {
-        settings.put("replicatedlog.keep", keep);
         start();
         append("order-1", "placed");
         append("order-1", "paid");
+        settings.put("replicatedlog.keep", keep);
+        start(); // records the setting behind both entries
         time.advance(61_000);
     }
 
     private Log log() {
         return node.storage().log();
-    }
-
-    private MinimumAge minimumAge() {
-        return new MinimumAge(Optional.of(Age.of("60s")), log(), node.ages());
     }
 
     private AppendIntake intakeThatNeverForces() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.rulebook.Rule;
 import io.replicatedlog.runtime.LogLines;
 import java.net.URI;
 import java.nio.file.Path;
@@ -275,13 +276,6 @@ class NodeConfigReaderTest {
         assertThat(read().toString()).doesNotContainPattern(Pattern.quote(field + shown) + "\\b");
     }
 
-    @ParameterizedTest
-    @CsvSource({"keep, 1d, true", "keep, forever, true", "create-log, false, true", "create-log, true, false"})
-    void shouldNameTheSettingThatForbidsToEmptyTheLog(String name, String value, boolean forbids) {
-        assertThat(read("replicatedlog." + name, value).settingAgainstEmptying())
-                .isEqualTo(Optional.of("replicatedlog." + name + "=" + value).filter(any -> forbids));
-    }
-
     @Test
     void shouldReadTheStorageOfTheLog() {
         assertThat(read("replicatedlog.data-directory", "/var/lib/log/../data")
@@ -297,12 +291,10 @@ class NodeConfigReaderTest {
                 .storage();
         assertThat(small.segmentBytes()).isEqualTo(4_096);
         assertThat(small.reserveBytes()).isZero();
-        assertThat(small.retentionBytes()).isEmpty();
-        assertThat(small.retentionMs()).isEmpty();
+        assertThat(small.rules().rules()).isEmpty();
         StorageConfig kept = read("replicatedlog.retention-bytes", "5000", "replicatedlog.retention", "60s")
                 .storage();
-        assertThat(kept.retentionBytes()).hasValue(5_000);
-        assertThat(kept.retentionMs()).hasValue(60_000);
+        assertThat(kept.rules().rules()).containsExactly(Rule.parse("retention 60s"), Rule.ofBytes(5_000));
     }
 
     @Test

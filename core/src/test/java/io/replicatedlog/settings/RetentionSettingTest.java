@@ -3,6 +3,7 @@ package io.replicatedlog.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.rulebook.Rule;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,9 @@ class RetentionSettingTest {
             24h     | 1d | 86400000
             """)
     void shouldReadTheAge(String age, String keep, long expectedMs) {
-        assertThat(read(age, keep).retentionMs()).hasValue(expectedMs);
+        assertThat(read(age, keep).rules().of(Rule.Kind.RETENTION))
+                .map(Rule::amount)
+                .containsExactly(expectedMs);
     }
 
     @ParameterizedTest
@@ -65,13 +68,14 @@ class RetentionSettingTest {
                         .read()
                         .storage();
 
-        assertThatThrownBy(read::get).hasMessageContainingAll("audit-*", "retention also deletes", Keep.PROPERTY);
-        values.put(Keep.PROPERTY, "30d");
-        assertThat(read.get().keep()).isPresent();
+        assertThatThrownBy(read::get)
+                .hasMessageContainingAll("audit-*", "retention also deletes", "replicatedlog.keep");
+        values.put("replicatedlog.keep", "30d");
+        assertThat(read.get().rules().rules()).hasSize(3);
     }
 
     private static StorageConfig read(String age, String keep) {
-        Map<String, String> values = Map.of("replicatedlog.retention", age, Keep.PROPERTY, keep);
+        Map<String, String> values = Map.of("replicatedlog.retention", age, "replicatedlog.keep", keep);
         return new NodeConfigReader(name -> Optional.ofNullable(values.get(name)), 1 << 30, type -> false)
                 .read()
                 .storage();

@@ -12,7 +12,6 @@ import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.retention.Retention;
 import io.replicatedlog.retention.TooYoungException;
 import io.replicatedlog.retention.TrimRequests;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +24,7 @@ import java.util.function.Consumer;
 /** Nodes with {@link AgeRules}, a client that appends and retries, an operator who trims, backups, and faults that the test starts. */
 final class AgingCluster {
 
-    private static final Pace PACE = new Pace(400, 200, 200, 10, 200, 100, 200, 1_000, 1_000);
-    private static final long MAX_FAULT_MS = 3_000;
-    private static final long PATIENCE_MS = 30_000;
+    static final Pace PACE = new Pace(400, 200, 200, 10, 200, 100, 200, 1_000, 1_000);
 
     private final Random random;
     private final Run run;
@@ -35,6 +32,7 @@ final class AgingCluster {
     private final AgeRules rules;
     private final AgeInvariants invariants;
     private final AgingArchive archive;
+    private final NodeFaults faults;
 
     /** The number of keys that were used. */
     private int keys;
@@ -47,6 +45,7 @@ final class AgingCluster {
         run = new Run(Kind.FILE, PACE, random);
         run.invariants.skip(); // they need the usual clients
         cluster = new Cluster(run, 3, new Retention.Limits(OptionalLong.empty(), OptionalLong.empty()));
+        faults = new NodeFaults(run, cluster, _ -> {});
         rules = AgeRules.draw(random);
         invariants = new AgeInvariants(rules, cluster, run.time);
         archive = new AgingArchive(rules, invariants, run.time);
@@ -87,7 +86,7 @@ final class AgingCluster {
         }
     }
 
-    private static void append(Node primary, String key, String stream, String message) {
+    static void append(Node primary, String key, String stream, String message) {
         primary.process()
                 .intake()
                 .append(
@@ -127,75 +126,14 @@ final class AgingCluster {
 
     // --- faults
 
-    /**
-     * Moves some clocks, and hits one node. Each start of a node may lose or damage its indexes.
-     *
-     * @return the time after which the fault ends
-     */
+    /** As {@link NodeFaults#start}. */
     long startFault() {
-        cluster.nodes.stream().filter(_ -> random.nextInt(3) == 0).forEach(this::jumpClock);
         isIdle = random.nextInt(5) == 0;
-        Node node = random.nextBoolean() ? cluster.primary().orElseGet(cluster::randomNode) : cluster.randomNode();
-        long forMs = random.nextLong(MAX_FAULT_MS);
-        if (node.isUp() && !node.machine.isPaused()) {
-            hit(node, forMs);
-        }
-        return forMs;
+        return faults.start();
     }
 
-    /** By about an age of the rules, or by far more. */
-    private void jumpClock(Node node) {
-        long mostMs = random.nextInt(4) == 0 ? Duration.ofDays(400).toMillis() : AgeRules.LONGEST_MS;
-        node.machine.jumpClock(random.nextLong(-mostMs, mostMs));
-    }
-
-    private void hit(Node node, long forMs) {
-        switch (random.nextInt(6)) {
-            case 0 -> node.kill();
-            case 1 -> node.stopMachine();
-            case 2 -> node.machine.pause();
-            case 3 -> isolate(node, true);
-            default -> {
-                if (cluster.nodes.stream().allMatch(one -> one.knowsLog() && one.disk.isComplete())) {
-                    node.loseStorage();
-                }
-            }
-        }
-        run.time.after(forMs, () -> repair(node));
-    }
-
-    private void isolate(Node node, boolean isCut) {
-        for (Node other : cluster.nodes) {
-            cluster.wire(node, other).block(isCut);
-            cluster.wire(other, node).block(isCut);
-        }
-    }
-
-    private void repair(Node node) {
-        isolate(node, false);
-        if (node.machine.isPaused()) {
-            node.machine.resume();
-        }
-        node.startIfDown();
-    }
-
-    /** Ends all faults, except those of the clocks, and waits until each node has caught up. */
     void heal() {
-        run.heal();
-        cluster.nodes.forEach(this::repair);
-        assertThat(run.time.runUntil(this::isWell, PATIENCE_MS))
-                .as(
-                        "the nodes recover: %s",
-                        cluster.nodes.stream().map(Node::describe).toList())
-                .isTrue();
-    }
-
-    private boolean isWell() {
-        return cluster.primaries().size() == 1
-                && cluster.primary().filter(Node::acceptsAppends).isPresent()
-                && cluster.nodes.stream()
-                        .allMatch(node -> node.disk.isComplete()
-                                && node.committed() == invariants.committed().size());
+        faults.heal(() -> invariants.committed().size());
     }
 
     // --- checks

@@ -1,6 +1,7 @@
 package io.replicatedlog.simulation;
 
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.policy.MemberRules;
 import io.replicatedlog.retention.Retention;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.function.BiFunction;
 
 /** The nodes of a run, and the network between them. */
 final class Cluster {
@@ -25,6 +27,9 @@ final class Cluster {
 
     /** By node, the other one that its address leads to. */
     final Map<Node, Node> misdirected = new HashMap<>();
+
+    /** What one node knows of another's rules. By default nothing, so it records no settings, which most invariants would take for messages. */
+    BiFunction<Node, Node, Optional<MemberRules.Report>> reportsOfRules = (_, _) -> Optional.empty();
 
     /** Creates the nodes without starting them. */
     Cluster(Run run) {

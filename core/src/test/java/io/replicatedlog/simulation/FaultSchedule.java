@@ -47,7 +47,10 @@ final class FaultSchedule {
                         processes::endPrimaryDuringAppend);
             }
         }
-        if (run.kind.isTrimmed() && cluster.retention.isNone() && run.random.nextBoolean()) {
+        if (run.kind.isTrimmed()
+                && cluster.retention.bytes().isEmpty()
+                && cluster.retention.ms().isEmpty()
+                && run.random.nextBoolean()) {
             operator.trimUntilHealed();
         }
     }

@@ -8,6 +8,7 @@ import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.policy.MemberRules;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
@@ -237,6 +238,11 @@ final class NodeFactory {
             @Override
             public Heartbeats.Probe heartbeat(Member to, Function<UUID, Optional<Miss>> identify) {
                 return remote(to).heartbeats(identify);
+            }
+
+            @Override
+            public Optional<MemberRules.Report> rulesOf(Member to) {
+                return cluster.reportsOfRules.apply(node, cluster.node(to));
             }
         };
     }

@@ -90,7 +90,9 @@ final class Operator {
     private void trim(Node primary, long before) {
         try {
             if (primary.isPrimary() && before <= primary.log().end()) {
-                long start = primary.process().primaryLog().trim(before);
+                long start = primary.process()
+                        .primaryLog()
+                        .trim(before, primary.process().primaryLog().markRules());
                 run.invariants.check(() -> assertThat(start)
                         .as("the start of the log of %s after a trim below %d", primary, before)
                         .isGreaterThanOrEqualTo(before)

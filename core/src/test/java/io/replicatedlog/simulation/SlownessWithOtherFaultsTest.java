@@ -58,7 +58,9 @@ class SlownessWithOtherFaultsTest {
             stalled.disk.hang(20_000);
             paced.awaitAppend(primary, ENTRIES, BYTES_EACH);
 
-            primary.machine.execute(() -> primary.process().primaryLog().trim(ENTRIES / 2));
+            primary.machine.execute(() -> primary.process()
+                    .primaryLog()
+                    .trim(ENTRIES / 2, primary.process().primaryLog().markRules()));
 
             paced.assertThroughout("no election", 25_000, paced.noElection());
             assertThat(stalled.committed()).isEqualTo(primary.committed());

@@ -60,7 +60,7 @@ class SummariesModelTest extends SummarizedNode {
         files.reserve(0);
         time.advance(120_000);
         node.streams().matching(where("id=0")).page(log().start(), 1_000, Long.MAX_VALUE);
-        assertThat(node.storage().erasing().pending()).isZero();
+        assertThat(node.erasing().pending()).isZero();
         assertThat(missing()).isLessThan(summaryLimits.blockEntries());
         assertSummariesAreExact();
     }

@@ -90,7 +90,7 @@ class SummariesTest extends SummarizedNode {
     void shouldLoseTheTermsOfErasedAndTrimmedMessages() throws IOException {
         erase("quiet:user-1");
         time.advance(1_000);
-        assertThat(node.storage().erasing().pending()).isZero();
+        assertThat(node.erasing().pending()).isZero();
         assertSummariesAreExact();
 
         trim(830);
@@ -154,7 +154,7 @@ class SummariesTest extends SummarizedNode {
         erase("quiet:user-1");
         time.advance(1_000);
 
-        assertThat(node.storage().erasing().pending()).isZero();
+        assertThat(node.erasing().pending()).isZero();
         assertThat(summaryFiles()).hasSize(3).doesNotContain(affected);
     }
 }

@@ -40,6 +40,7 @@ public final class ClusterDocuments {
         "rulesFiltered",
         "retention",
         "keep",
+        "rules",
         "createLog",
         "mayBeLost",
         "secondaries",
@@ -76,6 +77,7 @@ public final class ClusterDocuments {
             Boolean rulesFiltered,
             RetentionDocument retention,
             String keep,
+            RulesDocuments.SummaryDocument rules,
             Boolean createLog,
             String mayBeLost,
             List<SecondaryOfPrimary> secondaries,
@@ -197,6 +199,7 @@ public final class ClusterDocuments {
         "rulesFiltered",
         "retention",
         "keep",
+        "rules",
         "createLog",
         "caller"
     })
@@ -228,6 +231,7 @@ public final class ClusterDocuments {
             Boolean rulesFiltered,
             RetentionDocument retention,
             String keep,
+            RulesDocuments.SummaryDocument rules,
             Boolean createLog,
             CallerDocument caller) {}
 }

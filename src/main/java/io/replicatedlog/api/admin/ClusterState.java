@@ -24,17 +24,18 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.policy.Policy;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.process.ProductVersion;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.rulebook.Rule;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.Storage;
-import io.replicatedlog.syntax.Age;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.net.URI;
@@ -134,8 +135,9 @@ class ClusterState {
                 visible.protect(),
                 visible.expire(),
                 visible.filtered(),
-                retention(),
-                config.storage().keep().map(Age::text).orElse(null),
+                retention(visible.all()),
+                visible.all().keep().map(Rule::limit).orElse(null),
+                visible.summary(node.ruleUpkeep().waiting(visible.all().book())),
                 !config.forbidsEmptyLog(),
                 leadership.risk().orElse(null),
                 replication.status().stream().map(this::document).toList(),
@@ -154,13 +156,13 @@ class ClusterState {
     }
 
     private VisibleRules rulesFor(Caller caller) {
-        return new VisibleRules(config.storage().erase().rules(), caller.rights());
+        return new VisibleRules(node.rules().committed(), caller.rights());
     }
 
     /** {@code null} without retention. */
-    private RetentionDocument retention() {
-        OptionalLong bytes = config.storage().retentionBytes();
-        OptionalLong ms = config.storage().retentionMs();
+    private static RetentionDocument retention(Policy policy) {
+        OptionalLong bytes = policy.retention(Rule.Kind.RETENTION_BYTES);
+        OptionalLong ms = policy.retention(Rule.Kind.RETENTION);
         return bytes.isPresent() || ms.isPresent() ? new RetentionDocument(boxed(bytes), boxed(ms)) : null;
     }
 
@@ -276,15 +278,16 @@ class ClusterState {
                 visible.protect(),
                 visible.expire(),
                 visible.filtered(),
-                retention(),
-                config.storage().keep().map(Age::text).orElse(null),
+                retention(visible.all()),
+                visible.all().keep().map(Rule::limit).orElse(null),
+                visible.summary(node.ruleUpkeep().waiting(visible.all().book())),
                 !config.forbidsEmptyLog(),
                 document(caller));
     }
 
     private StorageDocument storage() {
         String kind = config.storage().directory().isPresent() ? "file" : "memory";
-        Storage.Erasing erasing = storage.erasing();
+        Storage.Erasing erasing = node.erasing();
         return new StorageDocument(
                 kind,
                 stored.durable(),

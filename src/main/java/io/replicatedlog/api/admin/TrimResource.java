@@ -16,7 +16,6 @@ import io.replicatedlog.metrics.ConsumerWatch;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.retention.TrimRequests;
-import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
 import jakarta.annotation.security.RolesAllowed;
@@ -51,9 +50,6 @@ public class TrimResource {
 
     @Inject
     private ReplicatedLogNode node;
-
-    @Inject
-    private NodeConfig config;
 
     @Inject
     private ClientAccess access;
@@ -122,8 +118,13 @@ public class TrimResource {
     private CompletionStage<Response> carryOut(Wanted wanted, Permit permit) {
         Optional<Epoch> epoch = node.primaryLog().currentEpoch();
         TrimRequests.Checked trim = node.trims().check(wanted.before);
-        List<String> protect =
-                wanted.isArchived ? List.of() : config.storage().erase().rules().protect();
+        List<String> protect = wanted.isArchived
+                ? List.of()
+                : trim.rules()
+                        .both()
+                        .flatMap(policy -> policy.streams().protect().stream())
+                        .distinct()
+                        .toList();
         TrimEffects effects = trim.entries() == 0
                 ? TrimEffects.NONE
                 : TrimEffects.of(wanted.before, protect, consumers.log(), Clock.SYSTEM);

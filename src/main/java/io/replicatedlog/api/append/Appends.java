@@ -28,7 +28,6 @@ import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.settings.Keep;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.threads.NodeThreads;
@@ -187,7 +186,7 @@ public class Appends {
                 .map(item -> item.checked(request -> {
                     request.requireAllowed(sender.permit());
                     request.requireFitForConsumers();
-                    requireNoRecordOfTrim(request);
+                    requireNoForgedRecord(request);
                     if (request.quorum(config, nodes).nodes() < Quorum.majority(nodes)) {
                         waitsForMajority.set(false);
                     }
@@ -266,11 +265,20 @@ public class Appends {
                 Reason.READ_ONLY, "This node cannot confirm that its log is current; try again in a moment");
     }
 
-    private void requireNoRecordOfTrim(AppendRequest request) {
-        if (config.storage().keep().isPresent() && request.streams().names().contains(StreamName.TRIMS)) {
+    /** Auditors rely on these streams. */
+    private void requireNoForgedRecord(AppendRequest request) {
+        List<String> streams = request.streams().names();
+        if (streams.contains(StreamName.RULES)) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_STREAM,
-                    "With " + Keep.PROPERTY + ", only a trim appends to " + StreamName.TRIMS);
+                    "Only a change of the rules appends to " + StreamName.RULES
+                            + "; leave those lines out of an import");
+        }
+        if (streams.contains(StreamName.TRIMS)
+                && node.rules().committed().keep().isPresent()) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_STREAM,
+                    "With replicatedlog.keep or the rule keep, only a trim appends to " + StreamName.TRIMS);
         }
     }
 

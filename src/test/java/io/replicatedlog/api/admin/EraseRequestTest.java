@@ -199,7 +199,7 @@ class EraseRequestTest extends LoneNode {
         List.of("gone", "mail-1", "mail-2", "audit-1", "").forEach(stream -> append(stream, "old " + stream));
         time.setWallClock(NOW.toEpochMilli());
         List.of("mail-1", "audit-1").forEach(stream -> append(stream, "new " + stream));
-        node.primaryLog().trim(1);
+        trimTo(1);
     }
 
     private void assertOutcome(String members, String outcome) {

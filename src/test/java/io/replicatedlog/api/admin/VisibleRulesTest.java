@@ -3,9 +3,8 @@ package io.replicatedlog.api.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.access.Rights;
-import io.replicatedlog.settings.StreamRules;
+import io.replicatedlog.policy.SampleRules;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,9 +29,7 @@ class VisibleRulesTest {
             log-backup log-reader:orders   | audit:* audit:acme audit:globex | failed:globex=2y mail:acme-*=1y |
             """)
     void shouldShowOnlyTheRulesThatOverlapALimitedRole(String roles, String protect, String expire, Boolean filtered) {
-        VisibleRules visible = new VisibleRules(
-                StreamRules.read(name -> Optional.ofNullable(SETTINGS.get(name))),
-                new Rights(Set.of(roles.split(" "))));
+        VisibleRules visible = new VisibleRules(SampleRules.of(SETTINGS), new Rights(Set.of(roles.split(" "))));
 
         assertThat(String.join(" ", visible.protect())).isEqualTo(protect);
         assertThat(String.join(" ", visible.expire())).isEqualTo(expire);

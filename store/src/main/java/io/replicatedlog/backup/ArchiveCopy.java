@@ -71,6 +71,7 @@ public record ArchiveCopy(
             });
             writer.finish();
             passAgesOn(source, found, writer);
+            passRulesOn(source, section, writer, reports);
             section.reportBlank();
         }
     }
@@ -116,6 +117,17 @@ public record ArchiveCopy(
                 AgeFile.of(backup, kind).filter(given -> given.age().ms() > ownMs);
         if (age.isPresent()) {
             writer.keep(age.get().after(own));
+        }
+    }
+
+    /** The copy may lack the entries that have made its rules. */
+    private void passRulesOn(Archive source, ArchiveSection section, ArchiveWriter writer, Backups reports)
+            throws IOException {
+        if (section.needsRules() && writer.end() == section.end) {
+            ArchivedRules rules = ArchivedRules.of(source, reports.progress("Finding rules"));
+            if (!rules.book().isEmpty()) {
+                rules.store(writer, section.end);
+            }
         }
     }
 

@@ -45,6 +45,11 @@ final class ArchiveSection {
         }
     }
 
+    /** Returns whether the backup may know rules that the entries of this section lack. */
+    boolean needsRules() {
+        return from > archive.start() || end < archive.end() || ArchivedRules.isStoredIn(archive);
+    }
+
     private long endAt(long offset) throws IOException {
         if (offset > archive.end()) {
             throw new IOException("--until " + offset + " is beyond the end: " + archive.holds());

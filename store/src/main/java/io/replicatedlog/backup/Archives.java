@@ -4,6 +4,7 @@ import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.RetentionAge;
+import io.replicatedlog.rulebook.RuleBook;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,13 +64,23 @@ public record Archives(Backups reports) {
                 archive,
                 section.from,
                 section.end,
-                ages,
+                new Restore.Inherited(
+                        ages, section.needsRules() ? Optional.of(rules(archive)) : Optional.empty(), reports.notes()),
                 directory,
                 reports.restoring(directory).andThen(section::countBlank));
         section.reportBlank();
         RetentionWarning.of(restored, ages, retention, System.currentTimeMillis())
                 .ifPresent(reports.notes());
         reports.restored(directory, restored);
+    }
+
+    /** A fault outside of the restored entries must not prevent the restore. */
+    private RuleBook rules(Archive archive) throws IOException {
+        ArchivedRules rules = ArchivedRules.of(archive, reports.progress("Finding rules"));
+        rules.damage()
+                .ifPresent(damage ->
+                        reports.notes().accept("Rules may be missing, so check them: " + damage.getMessage()));
+        return rules.book();
     }
 
     public void copy(ArchiveCopy copy) throws IOException {

@@ -1,14 +1,17 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.rulebook.Rule;
+import io.replicatedlog.rulebook.RuleBook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes the oldest parts of an archive, but never the newest one. The archive is valid after each step.
+ * Deletes the oldest parts of an archive, but never the newest one, nor one with held entries or the last copy of the rules. The archive is valid after each step.
  */
 public record Prune(Path directory, Cutoff cutoff, boolean isDryRun) {
 
@@ -33,10 +36,11 @@ public record Prune(Path directory, Cutoff cutoff, boolean isDryRun) {
                 .from();
         long before =
                 cutoff.before(archive.start(), dated, ArchiveAges.of(archive).entries(), reports.notes());
-        List<PartFile> kept = archive.parts().stream()
-                .dropWhile(part -> part.end() <= before && !part.equals(archive.last()))
+        List<PartFile> old = archive.parts().stream()
+                .takeWhile(part -> part.end() <= before && !part.equals(archive.last()))
                 .toList();
-        int count = archive.parts().size() - kept.size();
+        int count = old.isEmpty() ? 0 : unneeded(archive, old, reports);
+        List<PartFile> kept = archive.parts().subList(count, archive.parts().size());
         if (count > 0) {
             Upload.requireUploaded(directory, kept.getFirst().from());
         }
@@ -45,7 +49,7 @@ public record Prune(Path directory, Cutoff cutoff, boolean isDryRun) {
                 + Instant.ofEpochSecond(keptMs / 1_000 + 1);
         String rest = meaning() + ". " + oldest(kept);
         if (count == 0) {
-            reports.results().accept("No part is that old; " + archive.holds());
+            reports.results().accept((old.isEmpty() ? "No part is that old; " : "No part may go; ") + archive.holds());
         } else if (isDryRun) {
             reports.results().accept("Would delete " + what);
         } else if (consent.isGiven(rest + ". Delete " + what + "? This cannot be undone.")) {
@@ -55,6 +59,12 @@ public record Prune(Path directory, Cutoff cutoff, boolean isDryRun) {
                     throw new ArchiveException(
                             "A backup has merged these parts meanwhile; nothing was deleted. Prune again");
                 }
+                Archive now = Archive.open(directory); // a backup may have brought a hold, too
+                ArchivedRules rules = ArchivedRules.of(now, reports.progress("Finding holds"));
+                if (now.end() > archive.end() && unneeded(now, old.subList(0, count), reports) < count) {
+                    throw new ArchiveException("The rules have changed meanwhile; nothing was deleted. Prune again");
+                }
+                rules.store(writer);
                 writer.deleteFirst(archive, count);
             }
             reports.results().accept("Deleted " + what);
@@ -62,6 +72,30 @@ public record Prune(Path directory, Cutoff cutoff, boolean isDryRun) {
             throw new IOException("Not confirmed; nothing was deleted");
         }
         reports.notes().accept(rest);
+    }
+
+    /** The number of these first parts that the rules let go. */
+    private int unneeded(Archive archive, List<PartFile> old, Backups reports) throws IOException {
+        RuleBook rules =
+                ArchivedRules.of(archive, reports.progress("Finding holds")).requireWhole();
+        HeldStreams held = new HeldStreams(rules.holds());
+        for (int count = 0; count < old.size(); count++) {
+            PartFile part = old.get(count);
+            List<Rule> holds = new ArrayList<>();
+            if (!held.holds().isEmpty()) {
+                archive.read(
+                        part, (previousEpoch, records) -> held.holdIn(records).ifPresent(holds::add));
+            }
+            if (!holds.isEmpty() || part.end() > rules.neededFrom()) {
+                reports.notes()
+                        .accept("The parts from offset " + part.from() + " on stay, because "
+                                + (holds.isEmpty()
+                                        ? "they have the rules of the log. Trim the log and back it up first"
+                                        : "of the rule " + holds.getFirst()));
+                return count;
+            }
+        }
+        return old.size();
     }
 
     private void requireAge() throws IOException {

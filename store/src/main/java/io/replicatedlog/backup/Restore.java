@@ -6,22 +6,29 @@ import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.identity.CheckedText;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.ErasePlan;
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.PosixFiles;
 import io.replicatedlog.log.segments.SegmentedLog;
+import io.replicatedlog.rulebook.RuleBook;
+import io.replicatedlog.syntax.StreamName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +50,13 @@ public final class Restore {
     interface Announcement {
         void of(Content content) throws IOException;
     }
+
+    /**
+     * What an archive knows beside its entries.
+     *
+     * @param rules its newest ones; empty if the restored entries surely have them
+     */
+    record Inherited(Ages ages, Optional<RuleBook> rules, Consumer<String> notes) {}
 
     /** Passes the records of a backup on, and returns its contents. */
     @FunctionalInterface
@@ -96,7 +110,8 @@ public final class Restore {
     }
 
     /** Restores the entries of an archive in {@code [from, end)}, which must have no gap. Fails as for a file. */
-    static Content run(Archive archive, long from, long end, Ages ages, Path directory, Consumer<Records> progress)
+    static Content run(
+            Archive archive, long from, long end, Inherited inherited, Path directory, Consumer<Records> progress)
             throws IOException {
         return run(directory, progress, filling -> {
             Content[] content = new Content[1];
@@ -107,9 +122,36 @@ public final class Restore {
                 filling.append(content[0], records);
                 content[0] = content[0].with(records);
             });
-            filling.ages = ages;
-            return content[0];
+            filling.ages = inherited.ages().below(end);
+            return inherited
+                    .rules()
+                    .flatMap(newest -> copyOfRules(newest, filling, content[0]))
+                    .map(copy -> {
+                        inherited
+                                .notes()
+                                .accept("The entry at offset " + end + " is new: it has the newest rules of "
+                                        + archive);
+                        filling.append(content[0], copy);
+                        return content[0].with(copy);
+                    })
+                    .orElse(content[0]);
         });
+    }
+
+    /**
+     * Empty if the restored entries have the same rules. The new entry has an epoch of its own, because the original log has another
+     * entry at its offset. It omits the waiting changes, whose entries may be among those that were left out.
+     */
+    private static Optional<Records> copyOfRules(RuleBook newest, Filling filling, Content content) {
+        if (newest.copy().equals(RuleBook.EMPTY.after(filling.rules).copy())) {
+            return Optional.empty();
+        }
+        return Optional.of(Records.encode(
+                content.end(),
+                content.lastEpoch() + 1,
+                content.lastMs(),
+                List.of(RecordFormat.label("", StreamName.RULES, RecordFormat.UNKNOWN_PREVIOUS, Entry.Kind.RULES, "")),
+                List.of(newest.copyInForce().message().getBytes(StandardCharsets.UTF_8))));
     }
 
     private static Content run(Path directory, Consumer<Records> progress, Source source) throws IOException {
@@ -188,6 +230,9 @@ public final class Restore {
         /** What the backup knows of the records' ages. */
         private Ages ages = Ages.NONE;
 
+        /** The restored changes of the rules. */
+        private final List<Entry> rules = new ArrayList<>();
+
         private boolean hasBegun;
         private int recordVersion = 1;
         private long unforcedBytes;
@@ -208,6 +253,10 @@ public final class Restore {
         void append(Content content, Records records) {
             begin(content);
             log.append(records);
+            LongStream.of(log.erasures(records.first(), records.end()))
+                    .filter(offset -> records.kindAt(offset) == Entry.Kind.RULES)
+                    .mapToObj(records::entryAt)
+                    .forEach(rules::add);
             recordVersion = Math.max(recordVersion, records.version());
             progress.accept(records);
             unforcedBytes += records.sizeInBytes();

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * Removes the messages of due erasures from the parts of an archive. Each affected part is replaced atomically under its own name,
- * so the archive is valid after every step, and the next run finishes an interrupted one. For one run; not thread-safe.
+ * so the archive is valid after every step, and the next run finishes an interrupted one. Messages of {@link HeldStreams} stay. For one run;
+ * not thread-safe.
  */
 final class Rewrite {
 
@@ -26,6 +27,9 @@ final class Rewrite {
 
     /** Why parts could not be read. One such part must not keep erased messages in the others. */
     private final Map<PartFile, ArchiveException> damaged = new LinkedHashMap<>();
+
+    /** {@code null} until they are read. */
+    private HeldStreams held;
 
     Rewrite(Path directory, ArchiveWriter writer, Archive archive, Backups reports) {
         this.directory = directory;
@@ -39,8 +43,11 @@ final class Rewrite {
      * @throws IOException never an {@link ArchiveException}, because a fault in an old part is no reason to stop following the log
      */
     void run(long dueEnd) throws IOException {
-        AppliedErasures applied = AppliedErasures.of(directory);
         try {
+            if (HeldStreams.areListedIn(directory)) {
+                held(); // a hold may have been lifted
+            }
+            AppliedErasures applied = AppliedErasures.of(directory);
             Erasures due = archive.erasures(0, dueEnd);
             boolean reachesAbsentParts = applied.waitsOutside(archive) && dueEnd > applied.waitingFrom()
                     || archive.lacksFirstParts()
@@ -75,13 +82,35 @@ final class Rewrite {
                         .filter(part -> part.end() > from || !clean.contains(part))
                         .toList(),
                 due);
-        replace(affected, due);
+        if (!affected.isEmpty() && !held().holds().isEmpty()) {
+            Erasures unheld = archive.erasures(0, dueEnd).sparing(held()::has);
+            replace(affected(affected, unheld), unheld);
+            reports.notes()
+                    .accept(directory + " keeps the erased messages of held streams until their holds are lifted");
+        } else {
+            replace(affected, due);
+        }
         CleanParts.store(
                 writer,
                 dueEnd,
                 archive.parts().stream()
                         .filter(part -> !damaged.containsKey(part))
                         .toList());
+    }
+
+    /** Reads the holds once. Most runs remove nothing, and need not know them. */
+    private HeldStreams held() throws IOException {
+        if (held == null) {
+            ArchivedRules rules = ArchivedRules.of(archive, reports.progress("Finding holds"));
+            held = new HeldStreams(rules.requireWhole().holds());
+            rules.store(writer);
+            if (held.lackListed(directory)) {
+                CleanParts.store(writer, 0, List.of());
+                new AppliedErasures(0, AppliedErasures.of(directory).waitingFrom()).store(writer);
+            }
+            held.list(writer, directory);
+        }
+        return held;
     }
 
     /** Expiry repeats its selections, each time a little further. {@code Long.MAX_VALUE} if no erasure is new. */

@@ -47,7 +47,15 @@ public record Entry(
         ERASURE,
 
         /** The entry has lost its message, its key and its writer. */
-        ERASED
+        ERASED,
+
+        /** The message changes the rules of the log. */
+        RULES;
+
+        /** Returns whether no erasure takes such an entry, and {@link Log#erasures} lists it. */
+        public boolean isListed() {
+            return this == ERASURE || this == RULES;
+        }
     }
 
     /** Creates a message without a writer. */

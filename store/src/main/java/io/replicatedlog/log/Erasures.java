@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,8 +28,25 @@ public final class Erasures {
     private final Set<Integer> prefixLengths = new CopyOnWriteArraySet<>();
     private final Set<Long> offsets = ConcurrentHashMap.newKeySet();
 
+    private final Predicate<String> isSpared;
+
     /** No entry at or after this offset is selected. */
     private volatile long before;
+
+    public Erasures() {
+        this(_ -> false);
+    }
+
+    private Erasures(Predicate<String> isSpared) {
+        this.isSpared = isSpared;
+    }
+
+    /** A copy that selects no entry of some streams. */
+    public Erasures sparing(Predicate<String> isStreamSpared) {
+        Erasures copy = new Erasures(isStreamSpared);
+        all().forEach(copy::add);
+        return copy;
+    }
 
     /** Adds the erasures that a log has in {@code [from, until)}. */
     public Erasures addFrom(Log log, long from, long until) {
@@ -61,6 +79,10 @@ public final class Erasures {
 
     /** As {@link Erasure#selects}, for any of the erasures. */
     public boolean select(long offset, String stream) {
+        return name(offset, stream) && !isSpared.test(stream);
+    }
+
+    private boolean name(long offset, String stream) {
         if (offsets.contains(offset) || selects(byName.get(stream), offset, stream)) {
             return true;
         }

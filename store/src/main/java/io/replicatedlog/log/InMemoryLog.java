@@ -105,7 +105,7 @@ public final class InMemoryLog implements Log {
         reserve(added.sizeInBytes(), added.count());
         for (long offset = added.first(); offset < added.end(); offset++) {
             records.add(added.encodedAt(offset));
-            if (added.kindAt(offset) == Entry.Kind.ERASURE) {
+            if (added.kindAt(offset).isListed()) {
                 erasures.add(offset);
             }
         }

@@ -179,16 +179,21 @@ public interface Log {
      */
     void trim(long start);
 
-    /** The offsets of the erasures in {@code [from, until)}, in order. Does not wait for the disk. */
+    /** The offsets of the erasures and the changes of rules in {@code [from, until)}, in order. Does not wait for the disk. */
     long[] erasures(long from, long until);
 
     /** The erasure at an offset; empty if that entry is gone, or is no erasure. */
     default Optional<Erasure> erasureAt(long offset) {
+        return entryAt(offset, Entry.Kind.ERASURE).flatMap(Entry::asErasure);
+    }
+
+    /** The entry at an offset; empty if it is gone, or of another kind. */
+    default Optional<Entry> entryAt(long offset, Entry.Kind kind) {
         try {
             Records one = read(offset, 1, 1);
-            return one.isEmpty() ? Optional.empty() : one.entryAt(offset).asErasure();
+            return one.isEmpty() || one.kindAt(offset) != kind ? Optional.empty() : Optional.of(one.entryAt(offset));
         } catch (TrimmedException e) {
-            return Optional.empty(); // so is every entry that it selects
+            return Optional.empty();
         }
     }
 

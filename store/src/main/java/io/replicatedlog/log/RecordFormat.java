@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  *
  * <p>In version 3, a byte of flags and the name of the writer may follow that offset. Such a label always has both zero
  * bytes: the name of the stream may be empty, and the offset may be -2 for unknown. Bit 0 of the flags marks an erasure,
- * and bit 1 an erased entry.
+ * and bit 1 an erased entry. Bits 0 and 2 together mark a change of the rules, which earlier releases take for an erasure of nothing.
  *
  * <p>The entries of one append are a <em>group</em>. A <em>boundary</em> is an offset between two groups, 0, or the end
  * of a log that ends with a complete group. The record before an offset determines the boundary at or before it.
@@ -63,6 +63,7 @@ public final class RecordFormat {
 
     private static final byte ERASURE_FLAG = 1;
     private static final byte ERASED_FLAG = 2;
+    private static final byte RULES_FLAG = 4;
 
     private RecordFormat() {}
 
@@ -116,6 +117,7 @@ public final class RecordFormat {
             case MESSAGE -> 0;
             case ERASURE -> ERASURE_FLAG;
             case ERASED -> ERASED_FLAG;
+            case RULES -> ERASURE_FLAG | RULES_FLAG;
         };
     }
 
@@ -323,7 +325,7 @@ public final class RecordFormat {
         int at = flagsAt(buffer, position);
         int flags = at < labelEnd(buffer, position) ? buffer.get(at) : 0;
         if ((flags & ERASURE_FLAG) != 0) {
-            return Entry.Kind.ERASURE;
+            return (flags & RULES_FLAG) == 0 ? Entry.Kind.ERASURE : Entry.Kind.RULES;
         }
         return (flags & ERASED_FLAG) != 0 ? Entry.Kind.ERASED : Entry.Kind.MESSAGE;
     }

@@ -326,15 +326,21 @@ class ArchiveTest {
         Path data = Files.createDirectory(folder.resolve("data"));
         List<String> seen = new ArrayList<>();
 
-        Restore.run(Archive.open(archive), 0, 30, Ages.NONE, data, records -> {
-            for (File file : data.toFile().listFiles()) {
-                try {
-                    seen.add(PosixFilePermissions.toString(Files.getPosixFilePermissions(file.toPath())));
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-        });
+        Restore.run(
+                Archive.open(archive),
+                0,
+                30,
+                new Restore.Inherited(Ages.NONE, Optional.empty(), note -> {}),
+                data,
+                records -> {
+                    for (File file : data.toFile().listFiles()) {
+                        try {
+                            seen.add(PosixFilePermissions.toString(Files.getPosixFilePermissions(file.toPath())));
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    }
+                });
 
         assertThat(seen).hasSizeGreaterThan(2).containsOnly("rw-------");
     }

@@ -293,12 +293,25 @@ class RestoreTest {
 
         assertThatThrownBy(() -> Restore.run(file, data, content -> Files.write(file, first), records -> {}))
                 .hasMessageContaining("changed while it was read");
-        assertThatThrownBy(() -> Restore.run(archive, 2, 9, Ages.NONE, data, records -> {}))
+        assertThatThrownBy(() -> Restore.run(
+                        archive,
+                        2,
+                        9,
+                        new Restore.Inherited(Ages.NONE, Optional.empty(), note -> {}),
+                        data,
+                        records -> {}))
                 .hasMessageContaining("changed while it was read");
         assertThat(files(data)).isEmpty();
 
         Files.write(file, whole);
-        assertThat(Restore.run(archive, 2, 9, Ages.NONE, data, records -> {}).end())
+        assertThat(Restore.run(
+                                archive,
+                                2,
+                                9,
+                                new Restore.Inherited(Ages.NONE, Optional.empty(), note -> {}),
+                                data,
+                                records -> {})
+                        .end())
                 .isEqualTo(9);
     }
 

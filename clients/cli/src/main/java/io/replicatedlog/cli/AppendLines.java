@@ -12,7 +12,6 @@ import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.WriteConcern;
-import io.replicatedlog.syntax.StreamName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -67,7 +66,7 @@ final class AppendLines implements Callable<Integer> {
     @Option(
             names = "--json",
             description = "Import the output of read --json. Each entry keeps its stream, unless STREAM is given."
-                    + " The positions and dead letters of consumers are left out.")
+                    + " The rules, and the positions and dead letters of consumers, are left out.")
     boolean isJson;
 
     AppendLines(Shell shell) {
@@ -153,8 +152,7 @@ final class AppendLines implements Callable<Integer> {
                 }
                 try {
                     ExportedEntry entry = isJson ? ExportedEntry.parse(line) : new ExportedEntry("", line);
-                    if (stream == null && StreamName.isOfConsumer(entry.stream())) {
-                        notes.consumerLeftOut();
+                    if (stream == null && notes.leavesOut(entry.stream())) {
                         // It shares the outcome of the line before, or a resumed import could begin behind that line.
                         last.whenComplete((appended, failure) -> receipts.leftOut(number, failure));
                     } else {

@@ -48,6 +48,8 @@ final class Program {
             ShowStatus.class,
             ChangeMembers.class,
             Promote.class,
+            ListRules.class,
+            ChangeRules.Revoke.class,
             Trim.class,
             Erase.class,
             SaveBackup.class,

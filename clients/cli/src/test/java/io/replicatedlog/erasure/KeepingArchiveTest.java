@@ -117,7 +117,7 @@ class KeepingArchiveTest extends LoneNode {
         assertThat(run(0, "backup @archive/"))
                 .contains("lacks the entries from offset 0 to before 1, which the log still has");
 
-        node.primaryLog().trim(1);
+        trimTo(1);
         assertThat(run(0, "backup @archive/")).hasLineCount(1);
     }
 

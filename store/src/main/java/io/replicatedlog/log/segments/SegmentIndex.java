@@ -65,7 +65,7 @@ final class SegmentIndex {
 
     /** Adds a record at the end. */
     synchronized void add(int bytes, long epoch, Entry.Kind kind) {
-        if (kind == Entry.Kind.ERASURE) {
+        if (kind.isListed()) {
             addErasure((int) (end - first));
         }
         if (epochCount == 0 || epochs[2 * epochCount - 1] != epoch) {

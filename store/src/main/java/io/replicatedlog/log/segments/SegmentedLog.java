@@ -2,6 +2,7 @@ package io.replicatedlog.log.segments;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.ErasePlan;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Holds;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.logging.Logger;
+import java.util.stream.LongStream;
 
 /**
  * A log in files: append-only segments, each named after its first offset, and read by position. The heap holds only a
@@ -309,7 +311,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
             }
 
             int bytes = records.sizeInBytes();
-            if (!failure.query(DiskSpace.QUERY_FAILED, () -> diskSpace.take(bytes))) {
+            if (!failure.query(DiskSpace.QUERY_FAILED, () -> diskSpace.take(bytes) || mayUseReserve(records))) {
                 throw full();
             }
             Segments segments = view.segments();
@@ -325,6 +327,13 @@ public final class SegmentedLog implements Log, AutoCloseable {
             boundary = nextBoundary;
             view.extend(records.end());
         }
+    }
+
+    /** On a full disk, it may take a change of the rules to allow the trim that frees space. */
+    private boolean mayUseReserve(Records records) throws IOException {
+        return LongStream.range(records.first(), records.end())
+                        .anyMatch(offset -> records.kindAt(offset) == Entry.Kind.RULES)
+                && diskSpace.sufficesForCopy(records.sizeInBytes());
     }
 
     /**

@@ -308,6 +308,22 @@ class NodeAlertsIT {
         PROMETHEUS.assertFires(PROMETHEUS.observeOnce(healthy), "LeadershipUnstable", ofMinutes(2));
     }
 
+    @Test
+    @Raises("RuleChangeWaiting")
+    void shouldAlertOnAChangeOfTheRulesThatWaits() {
+        long change = primary.client()
+                .post("/api/v1/rules", "{\"add\":[\"retention 1y\"]}")
+                .offset();
+        PROMETHEUS.awaitAbove(0, "replicatedlog_waiting_rule_changes");
+
+        PROMETHEUS.assertFires(PROMETHEUS.observe(healthy), "RuleChangeWaiting", ofMinutes(2));
+
+        assertThat(primary.client()
+                        .post("/api/v1/rules", "{\"cancel\":" + change + "}")
+                        .status())
+                .isEqualTo(200);
+    }
+
     /** The third node returns alone, and with a setting that the others lack. */
     @Test
     @Order(LATE + 1)

@@ -45,6 +45,8 @@ class ProtectedTrailIT {
         Map<String, String> settings = Map.of(
                 PROTECT,
                 "audit-*",
+                "REPLICATEDLOG_RULES_WAIT",
+                "0s",
                 "REPLICATEDLOG_ERASE_PERIOD_MS",
                 "500",
                 "REPLICATEDLOG_ELECTION_TIMEOUT_MS",
@@ -136,7 +138,17 @@ class ProtectedTrailIT {
                 .containsPattern("replicatedlog_secondary_other_rules\\{.*"
                         + secondaries.get(0).port() + ".*} 1");
         assertRefused();
-        run(ADMIN, "promote " + secondaries.get(0).url());
+        secondaries
+                .get(0)
+                .node()
+                .configure(Map.of(
+                        "REPLICATEDLOG_REVOKED_FILE", cluster.revoked.toString(),
+                        "REPLICATEDLOG_EXPIRE", "",
+                        "REPLICATEDLOG_RETENTION_BYTES", ""));
+        cluster.members.forEach(member -> member.node().stop());
+        cluster.members.forEach(member -> member.node().configure(Map.of(PROTECT, "")));
+        cluster.start();
+        assertThat(run(ADMIN, "rules remove protect audit-*")).startsWith("Removed protect audit-*");
 
         String erased = run(ADMIN, "erase --yes audit-* --json");
 

@@ -74,6 +74,10 @@ class RollingUpgradeIT {
             assertBecomesPrimary(updated, old);
             await("the node of the release has no protection")
                     .until(() -> updated.client().cluster().toString().contains("\"otherRules\":[\"protect\"]"));
+            assertThat(updated.client()
+                            .post("/api/v1/rules", "{\"add\":[\"hold a\"]}")
+                            .body())
+                    .contains("runs release 0.11.0");
             awaitChannel(updated);
             assertServeStreams(both);
             assertBecomesPrimary(old, updated);

@@ -64,6 +64,7 @@ class TrueAnswersTableTest {
                     "nothing-to-erase",
                     "cannot-erase",
                     "cannot-trim",
+                    "cannot-change-rules",
                     "beyond-committed",
                     "members-unchanged",
                     "cannot-lead",

@@ -18,7 +18,6 @@ import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -105,6 +104,8 @@ class RightsIT {
             GET /ready                          |                                                     | ARWBETrwce*?
             GET /cluster                        |                                                     | ARWBETrwce*
             GET /cluster/primary                |                                                     | ARWBETrwce*
+            GET /rules                          |                                                     | ARWBETrwce*
+            POST /rules                         | {}                                                  | A
             POST /cluster/primary               | {}                                                  | A
             POST /cluster/nodes                 | {}                                                  | A
             DELETE /cluster/nodes               |                                                     | A
@@ -375,7 +376,10 @@ class RightsIT {
         assertThat(events.statusCode()).isEqualTo(200);
         assertThat(byId.get("/api/v1/cluster").status()).isEqualTo(200);
 
-        Files.writeString(cluster.revoked, "leaver\nid-1\n");
+        assertThat(primary.admin()
+                        .post("/api/v1/rules", "{\"add\":[\"revoke leaver\",\"revoke id-1\"]}")
+                        .status())
+                .isEqualTo(200);
 
         await().until(() -> byName.get("/api/v1/cluster").status() == 401);
         await().until(() -> byId.get("/api/v1/cluster").body().contains("The token is revoked"));

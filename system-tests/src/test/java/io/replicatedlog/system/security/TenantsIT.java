@@ -51,6 +51,9 @@ class TenantsIT {
     private static final String REQUESTS = """
             GET /cluster | | 200 admin
             GET /cluster/primary | | 200 admin
+            GET /rules | | 200 admin
+            POST /rules | {'add':['hold tenant:acme:*'],'dryRun':true} | 403
+            GET /streams/log:rules | | 403 admin
             GET /ready | | 200
             POST /cluster/primary | {} | 403
             POST /cluster/nodes | {} | 403
@@ -191,6 +194,11 @@ class TenantsIT {
                 "OTHER_ERASED",
                 other.append("tenant:globex:old", "of globex", 3, 5_000).offset());
         post(primary.admin(), "/erase", "{'streams':'tenant:*','reason':'globex asked'}");
+        post(
+                primary.admin(),
+                "/rules",
+                "{'add':['expire tenant:* 30y','expire tenant:acme:mail-* 10y','expire tenant:globex:mail-* 20y'],'reason':'for globex'}");
+        post(primary.admin(), "/rules", "{'add':['revoke globex-intern']}");
         other.append("tenant:globex:old", "of globex", 3, 5_000);
         OFFSETS.put(
                 "OTHER_ERASURE",

@@ -48,11 +48,12 @@ public final class AdminCalls {
     public static final String CANNOT_ERASE = "urn:replicated-log:problem:cannot-erase";
 
     public static final String CANNOT_TRIM = "urn:replicated-log:problem:cannot-trim";
+    private static final String CANNOT_CHANGE_RULES = "urn:replicated-log:problem:cannot-change-rules";
     public static final String LOG_REPLACED = "urn:replicated-log:problem:log-replaced";
 
     /** Conflicts that must not be repeated: a later attempt could delete entries that the first one could not. */
     private static final List<String> FINAL_CONFLICTS =
-            List.of(NOTHING_TO_ERASE, CANNOT_ERASE, CANNOT_TRIM, LOG_REPLACED);
+            List.of(NOTHING_TO_ERASE, CANNOT_ERASE, CANNOT_TRIM, CANNOT_CHANGE_RULES, LOG_REPLACED);
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
     private static final int STATE_TIMEOUT_SECONDS = 5;
@@ -185,13 +186,18 @@ public final class AdminCalls {
         return answer.body();
     }
 
+    /** As {@link #change}, for a GET. */
+    public JsonObject read(String path) throws InterruptedException {
+        return change("GET", path, "", any -> true);
+    }
+
     /** As {@link #change}, but returns a refusal. */
     public Answer request(String method, String path, String body, Predicate<JsonObject> isDone)
             throws InterruptedException {
         long limitNanos = connection.timeout().toNanos();
         long sinceNanos = System.nanoTime();
         boolean hasAnswered = false;
-        shell.ending().reached(UNKNOWN_OUTCOME);
+        shell.ending().reached("GET".equals(method) ? "nothing was changed" : UNKNOWN_OUTCOME);
         while (true) {
             List<Answer> answers = round(method, path, body);
             Answer last = answers.getLast();

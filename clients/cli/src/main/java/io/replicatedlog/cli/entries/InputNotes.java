@@ -1,6 +1,7 @@
 package io.replicatedlog.cli.entries;
 
 import io.replicatedlog.search.JsonValues;
+import io.replicatedlog.syntax.StreamName;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -17,6 +18,7 @@ public final class InputNotes {
     private long number;
     private boolean hasNoted;
     private boolean hasLeftOut;
+    private boolean hasLeftOutRules;
 
     public InputNotes(Consumer<String> notes) {
         this.notes = notes;
@@ -47,14 +49,21 @@ public final class InputNotes {
         }
     }
 
-    /** The last line is of a consumer's own stream, and is not imported. */
-    public void consumerLeftOut() {
-        if (!hasLeftOut) {
+    /** Returns whether an import omits the last line, which is of this stream, and says so once. */
+    public boolean leavesOut(String stream) {
+        boolean isOfRules = StreamName.RULES.equals(stream);
+        if (isOfRules && !hasLeftOutRules) {
+            hasLeftOutRules = true;
+            notes.accept("Leaving out the entries of " + stream + ", from line " + number
+                    + " on. To give this log the same rules, run rules add");
+        }
+        if (StreamName.isOfConsumer(stream) && !hasLeftOut) {
             hasLeftOut = true;
             notes.accept("Leaving out the positions and dead letters of consumers, from line " + number
                     + " on, because they refer to the offsets of the old log. A new consumer begins with the oldest entry;"
                     + " to choose another, run consumers rewind");
         }
+        return isOfRules || StreamName.isOfConsumer(stream);
     }
 
     private void note(String finding) {

@@ -1,9 +1,10 @@
-package io.replicatedlog.settings;
+package io.replicatedlog.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.syntax.StreamPattern;
 import java.time.Duration;
 import java.util.Comparator;
@@ -21,7 +22,7 @@ class StreamRulesTest {
 
     private static StreamRules rules(String protect, String expire) {
         Map<String, String> settings = Map.of("replicatedlog.protect", protect, "replicatedlog.expire", expire);
-        return StreamRules.read(name -> Optional.ofNullable(settings.get(name)));
+        return SampleRules.of(settings).streams();
     }
 
     /** Exactly one selection has a stream that expires, and none has any other stream. */
@@ -36,7 +37,7 @@ class StreamRulesTest {
             StreamRules rules = rules(
                     String.join(",", protect),
                     expire.stream().map(rule -> rule + "=1d").collect(Collectors.joining(",")));
-            List<String> selections = rules.selections();
+            List<String> selections = rules.selections().toList();
             for (int i = 0; i < 30; i++) {
                 String stream = name(random);
                 Optional<String> rule = expire.stream()
@@ -127,7 +128,7 @@ class StreamRulesTest {
     private static StreamRules kept(String expire) {
         Map<String, String> settings = Map.of(
                 "replicatedlog.keep", "forever", "replicatedlog.protect", "audit-*", "replicatedlog.expire", expire);
-        return StreamRules.read(name -> Optional.ofNullable(settings.get(name)));
+        return SampleRules.of(settings).streams();
     }
 
     @Test

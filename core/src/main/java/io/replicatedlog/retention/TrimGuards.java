@@ -1,0 +1,63 @@
+package io.replicatedlog.retention;
+
+import io.replicatedlog.aging.MeasuredAges;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.policy.Policy;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.syntax.StreamPattern;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Says how far the minimum age and the holds let the log be trimmed. No force overrides them. May wait for the disk. Thread-safe. */
+public record TrimGuards(Log log, NamedStreams streams, MeasuredAges ages) {
+
+    private static final int PAGE_ENTRIES = 100;
+
+    /** The first entry that a hold on these streams keeps. */
+    record Held(String streams, long offset) {}
+
+    /** The highest start of the log that is allowed, up to the wanted one. */
+    long allowed(Policy policy, long wanted) {
+        long old = oldEnough(policy, wanted);
+        return firstHeld(policy, old).map(Held::offset).orElse(old);
+    }
+
+    long oldEnough(Policy policy, long wanted) {
+        return policy.keep()
+                .map(keep -> Math.min(wanted, Math.max(log.start(), ages.olderThan(keep.amount()))))
+                .orElse(wanted);
+    }
+
+    /** Fails while the index of streams cannot tell. */
+    Optional<Held> firstHeld(Policy policy, long before) {
+        Optional<Held> first = Optional.empty();
+        for (String hold : policy.streams().holds()) {
+            OptionalLong found =
+                    first(StreamPattern.of(hold), first.map(Held::offset).orElse(before));
+            first = found.isPresent() ? Optional.of(new Held(hold, found.getAsLong())) : first;
+        }
+        return first;
+    }
+
+    private OptionalLong first(StreamPattern held, long before) {
+        EntrySource source = held.isPrefix() ? streams.withPrefix(held.start()) : streams.named(held.start());
+        for (long next = log.start(); next < before; ) {
+            EntrySource.Page page = source.page(next, PAGE_ENTRIES, LogPages.PAGE_BYTES);
+            OptionalLong found = page.entries().stream()
+                    .filter(entry -> held.covers(entry.stream()) && entry.offset() < before)
+                    .mapToLong(Entry::offset)
+                    .findFirst();
+            if (found.isPresent()) {
+                return found;
+            }
+            if (page.next() <= next) {
+                return OptionalLong.of(next); // the source does not reach further yet
+            }
+            next = page.next();
+        }
+        return OptionalLong.empty();
+    }
+}

@@ -1,0 +1,58 @@
+package io.replicatedlog.backup;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.rulebook.Rule;
+import io.replicatedlog.syntax.PatternMap;
+import io.replicatedlog.syntax.StreamPattern;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/**
+ * The holds of an archive. The file {@code .held} lists those for which a {@link Rewrite} may have left erased messages in the parts, so
+ * that it looks again once one of them is lifted.
+ */
+record HeldStreams(PatternMap<Rule> holds) {
+
+    private static final String FILE = ".held";
+
+    static boolean areListedIn(Path directory) {
+        return Files.exists(directory.resolve(FILE));
+    }
+
+    boolean has(String stream) {
+        return holdOf(stream).isPresent();
+    }
+
+    private Optional<Rule> holdOf(String stream) {
+        return stream == null ? Optional.empty() : holds.valueAround(StreamPattern.ofName(stream));
+    }
+
+    /** A hold on a message among these records. */
+    Optional<Rule> holdIn(Records records) {
+        return LongStream.range(records.first(), records.end())
+                .filter(offset -> records.kindAt(offset) != Entry.Kind.ERASED)
+                .mapToObj(offset -> holdOf(records.streamAt(offset)))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    /** Returns whether a listed hold is gone. */
+    boolean lackListed(Path directory) throws IOException {
+        return ArchiveWriter.lines(directory.resolve(FILE)).stream()
+                .anyMatch(streams -> holds.around(StreamPattern.of(streams)).isEmpty());
+    }
+
+    void list(ArchiveWriter writer, Path directory) throws IOException {
+        List<String> lines = holds.patterns().map(StreamPattern::toString).toList();
+        if (lines.isEmpty()) {
+            Files.deleteIfExists(directory.resolve(FILE));
+        } else if (!lines.equals(ArchiveWriter.lines(directory.resolve(FILE)))) {
+            writer.store(FILE, lines);
+        }
+    }
+}
