@@ -34,6 +34,9 @@ public final class RuleRequests {
     /** With the limit of a reason, this keeps a copy of the rules below the size of the largest message. */
     static final int MAX_RULES = 20_000;
 
+    /** Only holds may use these, so that no flood of other rules prevents one. */
+    private static final int SPARE_RULES = 1_000;
+
     private static final Logger LOG = Logger.getLogger(RuleRequests.class.getName());
 
     private final RulesWriter writer;
@@ -157,8 +160,9 @@ public final class RuleRequests {
                             .filter(_ -> !superseded.isEmpty()));
         }
         requireConsistent(atOnce, now, next);
-        boolean waits = weakens(atOnce, now, next)
-                && (wait.ms() > 0 || members.obstacleToLifting(atOnce).isPresent());
+        boolean waits =
+                weakens(atOnce, now.with(book.after(seen.mark().end(), new RulesEntry.Cancel(superseded, ""))), next)
+                        && (wait.ms() > 0 || members.obstacleToLifting(atOnce).isPresent());
         return new Plan(
                 new Result(waits ? Outcome.WAITING : Outcome.APPLIED, OptionalLong.empty(), superseded, next),
                 Optional.of(new RulesEntry.Change(
@@ -202,10 +206,10 @@ public final class RuleRequests {
     private static void requireConsistent(RuleChange change, Policy now, Policy next) {
         if (!change.isRemoval()) {
             change.rules().forEach(rule -> requireEffective(rule, now));
-            if (next.book().size() > MAX_RULES
-                    && next.book().size() > now.book().size()) {
-                throw refusal(
-                        "The log can have " + MAX_RULES + " rules, with those of waiting changes; remove some first");
+            int most = MAX_RULES + (change.rules().getFirst().kind() == Kind.HOLD ? SPARE_RULES : 0);
+            if (next.book().size() > Math.max(most, now.book().size())) {
+                throw refusal("The log can have " + MAX_RULES + " rules, with those of waiting changes. Remove some, or"
+                        + " use the settings and the file of revoked tokens");
             }
         }
         Kind kind = change.rules().getFirst().kind();
@@ -231,7 +235,11 @@ public final class RuleRequests {
         });
     }
 
-    /** A change must also be harmless once those that wait now are applied, or it could ride on the last minute of their wait. */
+    /**
+     * A change must also be harmless once those that wait now are applied, or it could ride on the last minute of their wait.
+     *
+     * @param now without the waiting changes that this one supersedes, which would make any change look harmless
+     */
     private static boolean weakens(RuleChange change, Policy now, Policy next) {
         boolean lifts = change.rules().stream()
                 .anyMatch(rule -> now.book()

@@ -15,10 +15,13 @@ import io.replicatedlog.rulebook.RulesEntry;
 import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.syntax.Age;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The entries of the rules that the primary appends by itself: it records its settings, ends the waits of changes by their
@@ -30,6 +33,9 @@ public record RuleUpkeep(
         RulesWriter writer, MemberRules members, Log log, MeasuredAges ages, Age waitAge, long segmentBytes) {
 
     private static final Logger LOG = Logger.getLogger(RuleUpkeep.class.getName());
+
+    /** A smaller log frees little space by a trim. The files of a log on a small disk are smaller than their setting. */
+    private static final long SMALL_BYTES = 1 << 20;
 
     /**
      * A change for an operator.
@@ -72,10 +78,16 @@ public record RuleUpkeep(
                         }));
     }
 
-    /** A setting also cancels the changes that would lift it. Beyond the limit of rules, a setting applies only on its own node. */
+    /** A setting also cancels the changes that would lift it. A long file of revoked tokens may fill only half of the log's rules. */
     private static Optional<RulesEntry> recording(Policy policy) {
-        List<Rule> settings = policy.unrecorded().stream()
-                .limit(Math.max(0, RuleRequests.MAX_RULES - policy.book().size()))
+        Map<Boolean, List<Rule>> byRevoking = policy.unrecorded().stream()
+                .collect(Collectors.partitioningBy(rule -> rule.kind() == Rule.Kind.REVOKE));
+        long revoked = policy.book().rules().stream()
+                .filter(one -> one.isSetting() && one.rule().kind() == Rule.Kind.REVOKE)
+                .count();
+        List<Rule> settings = Stream.concat(
+                        byRevoking.get(false).stream(),
+                        byRevoking.get(true).stream().limit(Math.max(0, RuleRequests.MAX_RULES / 2 - revoked)))
                 .toList();
         return settings.isEmpty()
                 ? Optional.empty()
@@ -94,7 +106,8 @@ public record RuleUpkeep(
 
     /** A disk that is quite full cannot store a copy, so a trim must be able to free files without one. */
     private Optional<RulesEntry> copying(RuleBook book) {
-        boolean isDue = book.neededFrom() < (log.start() + log.end()) / 2 && log.sizeInBytes() > 2 * segmentBytes;
+        boolean isDue = book.neededFrom() < (log.start() + log.end()) / 2
+                && log.sizeInBytes() > Math.min(SMALL_BYTES, 2 * segmentBytes);
         return isDue ? Optional.of(book.copy()) : Optional.empty();
     }
 

@@ -75,7 +75,9 @@ public final class StreamRules {
         guarded.patterns()
                 .filter(streams -> ages.around(streams).isPresent())
                 .forEach(streams -> ages.put(streams, ageOf(streams)));
-        text = protect + " " + expiryText() + (holds.isEmpty() ? "" : " " + holds());
+        boolean sparesTrims = keep.isPresent()
+                && ages.around(StreamPattern.ofName(StreamName.TRIMS)).isPresent();
+        text = protect + " " + expiryText() + (holds.isEmpty() ? "" : " " + holds()) + (sparesTrims ? " keep" : "");
     }
 
     private void addOfLog(Standing standing) {

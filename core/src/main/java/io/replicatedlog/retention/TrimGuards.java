@@ -10,11 +10,10 @@ import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.syntax.StreamPattern;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /** Says how far the minimum age and the holds let the log be trimmed. No force overrides them. May wait for the disk. Thread-safe. */
 public record TrimGuards(Log log, NamedStreams streams, MeasuredAges ages) {
-
-    private static final int PAGE_ENTRIES = 100;
 
     /** The first entry that a hold on these streams keeps. */
     record Held(String streams, long offset) {}
@@ -42,10 +41,23 @@ public record TrimGuards(Log log, NamedStreams streams, MeasuredAges ages) {
         return first;
     }
 
+    /** Reads no entry, because there may be thousands of holds. */
+    private long firstPossible(StreamPattern held, long before) {
+        long start = log.start();
+        if (start >= before) {
+            return before;
+        }
+        return held.isPrefix()
+                ? streams.firstWithPrefix(held.start(), start, before).from()
+                : LongStream.of(streams.offsets(held.start(), start, before, 1))
+                        .findAny()
+                        .orElse(before);
+    }
+
     private OptionalLong first(StreamPattern held, long before) {
         EntrySource source = held.isPrefix() ? streams.withPrefix(held.start()) : streams.named(held.start());
-        for (long next = log.start(); next < before; ) {
-            EntrySource.Page page = source.page(next, PAGE_ENTRIES, LogPages.PAGE_BYTES);
+        for (long next = firstPossible(held, before); next < before; ) {
+            EntrySource.Page page = source.page(next, 1, LogPages.PAGE_BYTES);
             OptionalLong found = page.entries().stream()
                     .filter(entry -> held.covers(entry.stream()) && entry.offset() < before)
                     .mapToLong(Entry::offset)

@@ -5,6 +5,7 @@ import static io.replicatedlog.log.RecordFormat.UNKNOWN_PREVIOUS;
 
 import io.replicatedlog.log.Records;
 import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.syntax.StreamPattern;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -89,8 +90,8 @@ record StreamRuns(BufferedStore store, int runOffsets) {
 
     /** All entries of a stream below this offset are erased. */
     long erasedBefore(String name) {
-        if (Erasure.STREAM.equals(name)) {
-            return 0; // erasures cannot be erased
+        if (Erasure.STREAM.equals(name) || StreamName.RULES.equals(name)) {
+            return 0; // erasures and rules cannot be erased
         }
         return IntStream.rangeClosed(1, name.length())
                 .mapToObj(length -> StreamPattern.ofPrefix(name.substring(0, length)))

@@ -281,7 +281,13 @@ class ErasingNodeTest extends LoneNode {
         start();
         append("mail-1", "old");
 
-        assertThat(node.erasures().expire(new Erasure(stream, 1), 0, isTrimmed, "expired", node.primaryLog().markRules()))
+        assertThat(node.erasures()
+                        .expire(
+                                new Erasure(stream, 1),
+                                0,
+                                isTrimmed,
+                                "expired",
+                                node.primaryLog().markRules()))
                 .isEqualTo(isAppended);
         assertThat(node.storage().log().end()).isEqualTo(isAppended ? 2 : 1);
     }
@@ -308,9 +314,9 @@ class ErasingNodeTest extends LoneNode {
         assertThat(messages(Erasure.STREAM)).hasSize(3).last().asString().contains("expired after 1h");
     }
 
-    /** The messages at the offsets 0 and 1 expire 20 s apart, which is less than the step between two erasures. */
+    /** The messages at the offsets 1 and 2 expire 20 s apart, which is less than the step between two erasures. */
     @ParameterizedTest
-    @CsvSource({"'', 0, 2", "'', 2, 1", "1, 1, 1", "0 1, 0, 0"})
+    @CsvSource({"'', 0, 2", "'', 3, 1", "2, 2, 1", "1 2, 0, 0"})
     void shouldExpireWhatTheLogOrAnArchiveStillHas(String erased, long start, int erasures) {
         settings.put("replicatedlog.expire", "mail=1h");
         start();
@@ -403,16 +409,18 @@ class ErasingNodeTest extends LoneNode {
         settings.put("replicatedlog.protect", " audit-* ,ledger,");
         start();
         List.of("audit-1", "ledger", "ledger-2", "other").forEach(stream -> append(stream, "in " + stream));
-        trimTo(1);
+        finish(node.trims().carryOut(node.trims().check(2), ""));
 
         for (String streams : List.of("audit-1", "audit-9*", "audit-*", "a*")) {
             assertThatThrownBy(() -> node.erasures().ofStreams(streams, Optional.empty(), true))
                     .hasMessageContaining("the rule audit-*");
         }
         assertThatThrownBy(() -> erase("ledger*")).hasMessageContaining("the rule ledger");
-        assertThatThrownBy(() -> node.erasures().ofEntry(1, false, any -> {})).hasMessageContaining("the rule ledger");
-        assertRefused(Reason.CANNOT_ERASE, () -> node.erasures().ofEntry(0, true, any -> {}));
-        assertThat(node.storage().log().end()).isEqualTo(4);
+        assertThatThrownBy(() -> node.erasures().ofEntry(2, false, any -> {})).hasMessageContaining("the rule ledger");
+        assertRefused(Reason.CANNOT_ERASE, () -> node.erasures().ofEntry(1, true, any -> {}));
+        assertThat(node.storage().log().end())
+                .as("with the rules and their copy")
+                .isEqualTo(6);
         erase("ledger-*");
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One node with a minimum age, in virtual time: its trims, their records, and its retention. */
+/** One node with a minimum age, in virtual time: its trims, their records, and its retention. The entry at offset 0 records its settings. */
 class KeepingNodeTest extends LoneNode {
 
     private static final String KEEP = "replicatedlog.keep";
@@ -73,15 +73,15 @@ class KeepingNodeTest extends LoneNode {
         time.advance(MINUTE_MS + SEEN_MS);
         append("order-2", "young");
 
-        assertAllowedOnly(2, 3);
-        assertThat(trim(2)).isEqualTo(new TrimRequests.Done(2, OptionalLong.of(3)));
-        assertThat(trim(2)).isEqualTo(new TrimRequests.Done(2, OptionalLong.empty()));
+        assertAllowedOnly(3, 4);
+        assertThat(trim(3)).as("after a copy of the rules").isEqualTo(new TrimRequests.Done(3, OptionalLong.of(5)));
+        assertThat(trim(3)).isEqualTo(new TrimRequests.Done(3, OptionalLong.empty()));
 
         start();
         assertThat(entries(node.streams().named(StreamName.TRIMS)))
                 .extracting(Entry::message, Entry::writer)
-                .containsExactly(tuple("{\"from\":0,\"before\":2}", "alice"));
-        assertAllowedOnly(2, 3);
+                .containsExactly(tuple("{\"from\":0,\"before\":3}", "alice"));
+        assertAllowedOnly(3, 4);
     }
 
     @Test
@@ -154,7 +154,7 @@ class KeepingNodeTest extends LoneNode {
         time.advance(MINUTE_MS - 1_000);
         assertThat(node.storage().log().start()).isZero();
         time.advance(10_000);
-        assertThat(node.storage().log().start()).isEqualTo(8); // with its key, an entry has over 2,000 bytes
+        assertThat(node.storage().log().start()).isEqualTo(9); // with its key, an entry has over 2,000 bytes
     }
 
     @ParameterizedTest
@@ -173,8 +173,7 @@ class KeepingNodeTest extends LoneNode {
 
     @ParameterizedTest
     @CsvSource({
-        "replicatedlog.retention, 60s, 1",
-        "replicatedlog.retention, 60s, 1",
+        "replicatedlog.retention, 60s, 2",
         "replicatedlog.retention-bytes, 60000, 0",
         "replicatedlog.keep, 60s, 0"
     })
@@ -196,18 +195,19 @@ class KeepingNodeTest extends LoneNode {
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 10_000; i++) {
                         append("", i + "x".repeat(i < 80 ? 1_000 : 0));
+                        time.advance(i < 80 ? 100 : 0);
                     }
                 })
                 .isInstanceOf(LogFullException.class);
         time.advance(MINUTE_MS + SEEN_MS);
         long end = node.storage().log().end();
 
-        assertThat(trim(50)).isEqualTo(new TrimRequests.Done(50, OptionalLong.of(end)));
+        assertThat(trim(20)).isEqualTo(new TrimRequests.Done(20, OptionalLong.of(end)));
     }
 
     @Test
     void shouldRecordATrimAtTheLimitOfStreamsAndEraseNoRecord() {
-        settings.put("replicatedlog.max-streams", "1");
+        settings.put("replicatedlog.max-streams", "2");
         settings.put("replicatedlog.expire", "l*=1s");
         start("60s");
         append("order-1", "old");

@@ -114,6 +114,7 @@ class RulingNodeTest extends LoneNode {
                 .singleElement()
                 .returns("{\"add\":[\"hold acme:*\"],\"reason\":\"case 4711\"}", Entry::message)
                 .returns("ada", Entry::writer);
+        assertThat(node.streams().named(StreamName.RULES).lacksErased(0)).isFalse();
         assertRefused(Reason.CANNOT_ERASE, () -> node.erasures().ofEntry(0, false, any -> {}));
         assertRefused(Reason.NOTHING_TO_ERASE, () -> erase(StreamName.RULES));
     }
@@ -292,11 +293,15 @@ class RulingNodeTest extends LoneNode {
         assertThat(waiting()).containsExactly(other);
     }
 
-    @Test
-    void shouldNotLetAChangeRideOnTheWaitOfAnother() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotLetAChangeRideOnTheWaitOfAnother(boolean hasDecoy) {
         start();
         put("expire mail-legal 10y");
         rule("add expire mail-* 10s");
+        if (hasDecoy) {
+            rule("add expire mail-legal 1s");
+        }
 
         assertThat(rule("remove expire mail-legal").outcome()).isEqualTo(Outcome.WAITING);
     }
@@ -384,6 +389,21 @@ class RulingNodeTest extends LoneNode {
         time.advance(2 * WAIT_MS);
 
         assertThat(messages("a1")).hasSize(1);
+    }
+
+    @Test
+    void shouldSpareTheRecordsOfTrimsOnceTheLogHasAMinimumAge() {
+        startWith("expire=l*=100s");
+        append("lease", "one");
+        time.advance(50_000);
+        put("keep 1s");
+        trim(1);
+        append("lease", "two");
+
+        time.advance(300_000);
+
+        assertThat(messages("lease")).isEmpty();
+        assertThat(messages(StreamName.TRIMS)).hasSize(1);
     }
 
     @Test
@@ -522,10 +542,11 @@ class RulingNodeTest extends LoneNode {
                         .mapToObj(i -> "revoke " + i)
                         .collect(Collectors.joining(",")));
 
-        assertThatThrownBy(() -> rule("add hold a")).hasMessageContaining("can have 20000 rules");
+        assertThatThrownBy(() -> rule("add protect a")).hasMessageContaining("can have 20000 rules");
+        rule("add hold a");
         trim(1);
         start();
-        assertThat(rules()).hasSize(RuleRequests.MAX_RULES);
+        assertThat(rules()).hasSize(RuleRequests.MAX_RULES + 1);
     }
 
     @Test

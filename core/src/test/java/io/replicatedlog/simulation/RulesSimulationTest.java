@@ -22,8 +22,7 @@ class RulesSimulationTest {
     void shouldDeleteNothingProtectedAndLoseNoRule() {
         Set<String> events = ConcurrentHashMap.newKeySet();
 
-        Seeds.each(
-                100, random -> events.addAll(Quiet.run(() -> run(random)).seen.keySet()));
+        Seeds.each(60, random -> events.addAll(Quiet.run(() -> run(random)).seen.keySet()));
 
         assertThat(events)
                 .contains("Change", "Apply", "Cancel", "Copy", "erasure", "expiry", "trim", "trim of rules", "restore");

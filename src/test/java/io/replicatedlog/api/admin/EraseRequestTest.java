@@ -21,6 +21,7 @@ import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.syntax.Erasure;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,24 +195,32 @@ class EraseRequestTest extends LoneNode {
                         "{\"streams\":\"mail-*\",\"before\":5,\"until\":\"2005-01-01T00:00:00Z\",\"reason\":\"4711\"}");
     }
 
+    /** The settings come later, so that their record does not move the offsets. */
     private void fill() {
+        Map<String, String> all = Map.copyOf(settings);
+        settings.keySet().removeIf(name -> name.endsWith(".protect") || name.endsWith(".expire"));
         start();
         List.of("gone", "mail-1", "mail-2", "audit-1", "").forEach(stream -> append(stream, "old " + stream));
         time.setWallClock(NOW.toEpochMilli());
         List.of("mail-1", "audit-1").forEach(stream -> append(stream, "new " + stream));
         trimTo(1);
+        if (!all.equals(settings)) {
+            settings.putAll(all);
+            start();
+        }
     }
 
     private void assertOutcome(String members, String outcome) {
         fill();
+        long end = node.storage().log().end();
         if (Character.isUpperCase(outcome.charAt(0))) {
             assertThat(List.of(refusal(members + ",'dryRun':true"), refusal(members)))
                     .containsOnly(outcome);
-            assertThat(node.storage().log().end()).isEqualTo(7);
+            assertThat(node.storage().log().end()).isEqualTo(end);
             return;
         }
         PreviewDocument preview = (PreviewDocument) send(members + ",'dryRun':true");
-        assertThat(node.storage().log().end()).as("end after the dry run").isEqualTo(7);
+        assertThat(node.storage().log().end()).as("end after the dry run").isEqualTo(end);
 
         assertThat(send(members + ",'dryRun':false")).isInstanceOf(ErasureDocument.class);
         List<Entry> erased = node.wholeLog(ReadLevel.COMMITTED).page(1, 10, Long.MAX_VALUE).entries().stream()

@@ -237,7 +237,7 @@ public final class Archive {
     }
 
     /** The marker of a beginning excuses no hole: another writer of the same archive may have begun later. */
-    boolean isAccepted(Gap gap) {
+    private boolean isAccepted(Gap gap) {
         long next = gap.from();
         for (Gap known : accepted) {
             boolean applies = known.from() > 0 || gap.from() == 0 && known.end() <= gap.end();

@@ -36,10 +36,7 @@ public record ArchiveCopy(
             throw new ArchiveException("An archive cannot be copied into itself; name a new directory for the copy");
         }
         ArchiveSection section = new ArchiveSection(source, range, reports.notes());
-        Erasures erasures = source.erasures(0, section.end);
-        if (successor.isPresent()) {
-            new Successor(source, Archive.open(successor.get())).addErasures(erasures);
-        }
+        Erasures erasures = erasures(source, section, reports);
         try (ArchiveWriter writer = new ArchiveWriter(directory)) {
             Optional<Archive> found = writer.found();
             long from = Math.max(section.from, writer.end());
@@ -74,6 +71,25 @@ public record ArchiveCopy(
             passRulesOn(source, section, writer, reports);
             section.reportBlank();
         }
+    }
+
+    /** The operator may delete the backup afterwards, so the copy keeps its held messages. */
+    private Erasures erasures(Archive source, ArchiveSection section, Backups reports) throws IOException {
+        Erasures erasures = source.erasures(0, section.end);
+        Archive newest = successor.isPresent() ? Archive.open(successor.get()) : source;
+        if (successor.isPresent()) {
+            new Successor(source, newest).addErasures(erasures);
+        }
+        if (erasures.isEmpty()) {
+            return erasures;
+        }
+        HeldStreams held = new HeldStreams(ArchivedRules.of(newest, reports.progress("Finding holds"))
+                .book()
+                .holds());
+        if (!held.holds().isEmpty()) {
+            reports.notes().accept("The copy keeps any erased messages of held streams");
+        }
+        return erasures.sparing(held::has);
     }
 
     private void requireContinuation(Archive found, Archive source, long start) throws IOException {

@@ -4,6 +4,7 @@ import io.replicatedlog.identity.CheckedText;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.rulebook.RuleBook;
+import io.replicatedlog.rulebook.RulesEntry;
 import io.replicatedlog.rulebook.RulesFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ final class ArchivedRules {
     private long end;
     private long epoch;
 
-    /** Of the last part that could not be read; {@code null} for none. */
+    /** Of the last part that is missing or damaged; {@code null} for none, or if a later entry repeats the rules. */
     private ArchiveException damage;
 
     private ArchivedRules(Archive archive) {
@@ -65,8 +66,16 @@ final class ArchivedRules {
     }
 
     private void read(PartFile part, Consumer<Records> progress) throws IOException {
-        if (part.from() > end && archive.isAccepted(new Gap(archive.log(), end, part.from()))) {
-            book = RuleBook.EMPTY; // the missing entries may have removed all rules, and then no copy follows
+        try {
+            if (part.from() > end) {
+                archive.requireParts(end, part.from(), note -> {});
+            }
+        } catch (ArchiveException e) {
+            damage = e;
+        }
+        if (part.from() > end && damage == null) {
+            book = RuleBook.EMPTY; // the entries of an accepted gap may have removed all rules, and then no copy
+            // follows
         }
         try {
             archive.read(part, (previousEpoch, records) -> {
@@ -77,6 +86,9 @@ final class ArchivedRules {
                         .forEach(unread::add);
                 epoch = records.epochAt(records.end() - 1);
             });
+            if (unread.stream().anyMatch(entry -> RulesEntry.parse(entry.message()) instanceof RulesEntry.Copy)) {
+                damage = null;
+            }
         } catch (ArchiveException e) {
             damage = e;
         }
@@ -90,12 +102,17 @@ final class ArchivedRules {
         return book;
     }
 
+    /** The highest epoch that was read. */
+    long epoch() {
+        return epoch;
+    }
+
     /** Why a change of the rules may be missing from the {@link #book}. */
     Optional<ArchiveException> damage() {
         return Optional.ofNullable(damage);
     }
 
-    /** @throws ArchiveException if a damaged part may have a hold */
+    /** @throws ArchiveException if a missing or damaged part may have a hold */
     RuleBook requireWhole() throws ArchiveException {
         if (damage != null) {
             throw damage;

@@ -4,7 +4,6 @@ import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.RetentionAge;
-import io.replicatedlog.rulebook.RuleBook;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,12 +74,12 @@ public record Archives(Backups reports) {
     }
 
     /** A fault outside of the restored entries must not prevent the restore. */
-    private RuleBook rules(Archive archive) throws IOException {
+    private ArchivedRules rules(Archive archive) throws IOException {
         ArchivedRules rules = ArchivedRules.of(archive, reports.progress("Finding rules"));
         rules.damage()
                 .ifPresent(damage ->
                         reports.notes().accept("Rules may be missing, so check them: " + damage.getMessage()));
-        return rules.book();
+        return rules;
     }
 
     public void copy(ArchiveCopy copy) throws IOException {

@@ -56,7 +56,7 @@ public final class Restore {
      *
      * @param rules its newest ones; empty if the restored entries surely have them
      */
-    record Inherited(Ages ages, Optional<RuleBook> rules, Consumer<String> notes) {}
+    record Inherited(Ages ages, Optional<ArchivedRules> rules, Consumer<String> notes) {}
 
     /** Passes the records of a backup on, and returns its contents. */
     @FunctionalInterface
@@ -142,13 +142,14 @@ public final class Restore {
      * Empty if the restored entries have the same rules. The new entry has an epoch of its own, because the original log has another
      * entry at its offset. It omits the waiting changes, whose entries may be among those that were left out.
      */
-    private static Optional<Records> copyOfRules(RuleBook newest, Filling filling, Content content) {
+    private static Optional<Records> copyOfRules(ArchivedRules rules, Filling filling, Content content) {
+        RuleBook newest = rules.book();
         if (newest.copy().equals(RuleBook.EMPTY.after(filling.rules).copy())) {
             return Optional.empty();
         }
         return Optional.of(Records.encode(
                 content.end(),
-                content.lastEpoch() + 1,
+                Math.max(content.lastEpoch(), rules.epoch()) + 1,
                 content.lastMs(),
                 List.of(RecordFormat.label("", StreamName.RULES, RecordFormat.UNKNOWN_PREVIOUS, Entry.Kind.RULES, "")),
                 List.of(newest.copyInForce().message().getBytes(StandardCharsets.UTF_8))));

@@ -24,30 +24,46 @@ record Successor(Archive source, Archive next) {
     void addErasures(Erasures erasures) throws IOException {
         next.requireParts(0, note -> {});
         long fork = fork();
+        long firstMessage = afterRules(fork);
         boolean endsAtFork = false;
         for (Erasure erasure : next.erasures(0).all().toList()) {
             if (erasure.before() <= fork) {
                 erasures.add(erasure);
-                endsAtFork |= erasure.before() == fork && !erasure.isOfOneEntry();
-            } else if (!erasure.isOfOneEntry()) {
+            } else if (erasure.before() > firstMessage && !erasure.isOfOneEntry()) {
                 erasures.add(new Erasure(erasure.streams(), source.end()));
             }
+            endsAtFork |= endsIn(erasure, fork, firstMessage);
         }
-        if (endsAtFork && fork < source.end()) {
-            addErasuresAt(fork, erasures);
+        if (endsAtFork) {
+            addErasuresAt(fork, firstMessage, erasures);
         }
+    }
+
+    private static boolean endsIn(Erasure erasure, long fork, long firstMessage) {
+        return !erasure.isOfOneEntry() && erasure.before() >= fork && erasure.before() <= firstMessage;
+    }
+
+    /** A restored log may begin with entries of its rules, which no erasure means. */
+    private long afterRules(long fork) throws IOException {
+        long end = fork;
+        while (next.first(Archive.Selection.between(end, end + 1))
+                .filter(entry -> entry.kind() == Entry.Kind.RULES)
+                .isPresent()) {
+            end++;
+        }
+        return end;
     }
 
     /**
      * An erasure that ends at the fork, such as the first entry of the restored log, also means the old log's later entries. Only
      * its time can limit that, and the lists of the parts lack that time.
      */
-    private void addErasuresAt(long fork, Erasures erasures) throws IOException {
+    private void addErasuresAt(long fork, long firstMessage, Erasures erasures) throws IOException {
         List<Entry> found = new ArrayList<>();
         next.readErasures(
                 fork,
                 entry -> entry.asErasure()
-                        .filter(erasure -> erasure.before() == fork && !erasure.isOfOneEntry())
+                        .filter(erasure -> endsIn(erasure, fork, firstMessage))
                         .ifPresent(erasure -> found.add(entry)));
         for (Entry entry : found) {
             Optional<Instant> until = Erasure.until(entry.message());

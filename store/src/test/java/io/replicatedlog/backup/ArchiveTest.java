@@ -299,6 +299,7 @@ class ArchiveTest {
         assertThat(lines)
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith("Erasures may be missing"),
+                        line -> assertThat(line).startsWith("Rules may be missing"),
                         line -> assertThat(line).contains("from offset 3 to before 6"));
         for (long wrong : List.of(0L, 2L, 31L)) {
             assertThatThrownBy(() -> tasks.restore(archive, until(wrong), folder.resolve("none"), null))

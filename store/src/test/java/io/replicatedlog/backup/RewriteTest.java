@@ -91,7 +91,7 @@ class RewriteTest {
         List<Path> killed = new ArrayList<>();
         rewrite(archive, ALL, () -> killed.add(copy(archive, "killed-" + killed.size())));
 
-        assertThat(killed).hasSize(2 + 3 * 4 + 2 + 2);
+        assertThat(killed).hasSize(2 + 2 + 3 * 4 + 2 + 2);
         for (Path left : killed) {
             new Archives(reports).check(left);
             new Archives(reports).restore(left, Range.ALL, Path.of(left + "-restored"), null);

@@ -12,6 +12,7 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.policy.RulesWriter;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadLevel;
@@ -19,7 +20,6 @@ import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.retention.TooYoungException;
 import io.replicatedlog.retention.TrimRequests;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.settings.Keep;
 import io.replicatedlog.syntax.StreamName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,7 +121,7 @@ class ErasureModelTest {
                     "replicatedlog.segment-bytes", "4096",
                     "replicatedlog.idempotency-ms", "" + Integer.MAX_VALUE));
             if (random.nextBoolean()) {
-                settings.put(Keep.PROPERTY, KEEP_MS / 1_000 + "s");
+                settings.put("replicatedlog.keep", KEEP_MS / 1_000 + "s");
             }
         }
 
@@ -276,9 +276,8 @@ class ErasureModelTest {
             seal();
             long start = log().start() + random.nextLong(log().end() - log().start());
             steps.add("trim " + start);
-            boolean keeps = settings.containsKey(Keep.PROPERTY);
+            boolean keeps = settings.containsKey("replicatedlog.keep");
             long from = log().start();
-            long end = log().end();
             boolean isYoung = start > from && start > node.ages().olderThan(KEEP_MS);
             assertThat(isYoung ? start > agedEnd : start == from || timeOf(start - 1) <= time.wallClockMs() - KEEP_MS)
                     .as("the measured age is possible")
@@ -289,7 +288,8 @@ class ErasureModelTest {
             } else {
                 assertThat(finish(node.trims().carryOut(node.trims().check(start), "alice")))
                         .isEqualTo(new TrimRequests.Done(
-                                start, keeps && start > from ? OptionalLong.of(end) : OptionalLong.empty()));
+                                start,
+                                keeps && start > from ? OptionalLong.of(log().end() - 1) : OptionalLong.empty()));
             }
         }
 
@@ -348,6 +348,8 @@ class ErasureModelTest {
         /** Deletes the days before a night, from the archive or from a copy that replaces it. */
         private void prune() throws IOException {
             sleep();
+            RulesWriter rules = new RulesWriter(node.rules(), node.intake());
+            finish(rules.clearBefore(rules.see(), log().end())); // as the trim before a prune does
             appendSome();
             if (random.nextBoolean()) {
                 archive.keptHours =

@@ -178,6 +178,30 @@ class HoldTableTest extends LoneNode {
         assertThat(run("backup @archive/ --erase-after 0s")).contains("keeps the erased messages of held streams");
 
         assertThat(archiveHas("the free message")).isFalse();
+        run("copy @archive @copy");
+        assertThat(has("copy", SECRET)).isTrue();
+    }
+
+    @Test
+    void shouldRemoveNothingWhileAPartWithAHoldMayBeElsewhere() throws IOException {
+        rule("add hold b");
+        run("backup @archive/");
+        List<Path> uploaded;
+        try (Stream<Path> files = Files.list(folder.resolve("archive"))) {
+            uploaded = files.filter(file -> file.toString().endsWith(".part")).toList();
+        }
+        long offset = append("c", "may be held");
+        run("backup @archive/");
+        eraseOffset(offset);
+        for (Path part : uploaded) {
+            Files.delete(part);
+        }
+
+        InProcessCommand backup =
+                InProcessCommand.run(server.url(), "backup", folder + "/archive/", "--erase-after", "0s");
+
+        assertThat(backup.output()).contains("lacks a part");
+        assertThat(archiveHas("may be held")).isTrue();
     }
 
     @Test
@@ -262,7 +286,11 @@ class HoldTableTest extends LoneNode {
     }
 
     private boolean archiveHas(String message) {
-        try (Stream<Path> files = Files.list(folder.resolve("archive"))) {
+        return has("archive", message);
+    }
+
+    private boolean has(String archive, String message) {
+        try (Stream<Path> files = Files.list(folder.resolve(archive))) {
             for (Path file : files.toList()) {
                 if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(message)) {
                     return true;
