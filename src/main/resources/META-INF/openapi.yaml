@@ -1223,7 +1223,6 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
-        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
     post:
@@ -3061,8 +3060,8 @@ components:
             - urn:replicated-log:problem:cannot-lead
             - urn:replicated-log:problem:beyond-committed
             - urn:replicated-log:problem:cannot-trim
-            - urn:replicated-log:problem:cannot-change-rules
             - urn:replicated-log:problem:cannot-erase
+            - urn:replicated-log:problem:cannot-change-rules
             - urn:replicated-log:problem:nothing-to-erase
             - urn:replicated-log:problem:cannot-change-consumer
             - urn:replicated-log:problem:key-forgotten

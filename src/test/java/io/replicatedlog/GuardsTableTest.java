@@ -69,7 +69,7 @@ class GuardsTableTest {
                             NONE,
                             "RevertedDirectoryTest#shouldBeginANewLogAndKeepTheEarlierIdentityThroughARepeat")),
             Map.entry(
-                    "rules",
+                    "rules add",
                     List.of(
                             "RulingNodeTest#shouldLetOnlyAChangeWaitThatDeletesMore",
                             "RulesIT#shouldPreviewAChangeAndShowItUntilItIsCancelled",

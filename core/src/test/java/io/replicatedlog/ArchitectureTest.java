@@ -37,7 +37,7 @@ class ArchitectureTest {
                 primary: fatal heartbeat idempotency protocol reading runtime storage streams time tracing
                 consumers: fatal primary reading runtime streams summaries time
                 policy: aging fatal heartbeat primary runtime storage
-                retention: aging fatal policy primary protocol reading runtime streams
+                retention: aging fatal policy primary protocol reading runtime streams summaries
                 erasure: aging fatal policy primary reading runtime storage streams summaries time
                 election: fatal heartbeat primary protocol reading runtime secondary speed storage time
                 .: aging election erasure heartbeat idempotency policy primary protocol reading retention runtime secondary settings storage streams summaries time tracing

@@ -20,6 +20,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.syntax.Erasure;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -197,7 +198,7 @@ class EraseRequestTest extends LoneNode {
 
     /** The settings come later, so that their record does not move the offsets. */
     private void fill() {
-        Map<String, String> all = Map.copyOf(settings);
+        Map<String, String> all = new HashMap<>(settings);
         settings.keySet().removeIf(name -> name.endsWith(".protect") || name.endsWith(".expire"));
         start();
         List.of("gone", "mail-1", "mail-2", "audit-1", "").forEach(stream -> append(stream, "old " + stream));

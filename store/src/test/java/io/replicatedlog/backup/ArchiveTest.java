@@ -124,7 +124,8 @@ class ArchiveTest {
         assertThatThrownBy(() -> tasks.restore(archive, ALL, folder.resolve("data"), null))
                 .hasMessageContaining("lacks a part");
         tasks.restore(archive, Range.from(parts.get(3).from() + 1), folder.resolve("data"), null);
-        assertThat(lines.get(1))
+        assertThat(lines.get(1)).startsWith("Rules may be missing");
+        assertThat(lines.get(2))
                 .contains("now has the entries from offset " + (parts.get(3).from() + 1) + " to before 30");
     }
 

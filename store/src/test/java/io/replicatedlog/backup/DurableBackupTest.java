@@ -52,7 +52,8 @@ class DurableBackupTest {
                 .containsExactly("copy/.incomplete", "copy", "copy/.incomplete", "copy");
         assertThat(forced(() -> archives.prune(
                         new Prune(archive, new Cutoff(Age.of("0s"), 99_000, true), false), question -> true)))
-                .containsExactly("archive/.incomplete", "archive");
+                .as("the rules and the new beginning")
+                .containsExactly("archive/.incomplete", "archive", "archive/.incomplete", "archive");
         assertThat(forced(() -> backups.restore(file, data, null)))
                 .anyMatch(name -> name.endsWith(".log"))
                 .contains("data/identity.new");

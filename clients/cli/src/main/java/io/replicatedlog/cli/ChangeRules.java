@@ -44,7 +44,7 @@ final class ChangeRules {
     static final class Add extends OfRule {
 
         @Parameters(
-                arity = "1..3",
+                arity = "1..*",
                 paramLabel = "RULE",
                 description = "hold STREAMS, protect STREAMS, keep AGE, expire STREAMS AGE, retention AGE or"
                         + " retention-bytes BYTES. STREAMS is a name, or a prefix like 'acme:*'.")
@@ -60,7 +60,7 @@ final class ChangeRules {
     static final class Remove extends OfRule {
 
         @Parameters(
-                arity = "1..3",
+                arity = "1..*",
                 paramLabel = "RULE",
                 description = "As listed by rules, like hold 'acme:*' or revoke NAME. The age is optional.")
         List<String> words;

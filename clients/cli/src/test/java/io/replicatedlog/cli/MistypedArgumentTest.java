@@ -78,8 +78,8 @@ class MistypedArgumentTest {
             new Row("init", "@data --add https://n3:8443", "does not exist"),
             new Row("init", "@prod --renew https://n1:8443,https://n3:8443", "check the URL"),
             new Row("init", "@prod/n1 --renew https://n1:8443", "ca.key does not exist"),
-            new Row("rules add", "expire acme:1 acme:2 acme:3 1y", "Unmatched argument"),
-            new Row("rules remove", "hold acme:1 acme:2 acme:3", "Unmatched argument"),
+            new Row("rules add", "expire acme:1 acme:2 1y", "write it as", 1),
+            new Row("rules remove", "hold acme:1 acme:2", "write it as", 1),
             new Row("trim", "9", "add --yes"),
             new Row("trim", "9 --force", "add --yes"),
             new Row("erase", "customer-1*", "add --yes"),
@@ -242,6 +242,7 @@ class MistypedArgumentTest {
         box.node
                 .on("/trim", 409, "{'type':'urn:replicated-log:problem:cannot-trim','detail':'replicatedlog.keep'}")
                 .on("/trim", 200, "{'start':30}")
+                .on("/rules", 400, "{'detail':'The rule is invalid: write it as hold STREAMS'}")
                 .on("/erase", 409, "{'type':'urn:replicated-log:problem:nothing-to-erase','detail':'No message'}")
                 .on("/erase", 200, "{'offset':30}")
                 .on("/cluster/nodes", 404, "{'detail':'No member'}")

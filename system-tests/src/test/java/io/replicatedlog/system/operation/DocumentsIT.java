@@ -68,6 +68,7 @@ class DocumentsIT {
         "compliance/archives, 2",
         "compliance/audit-trail, 5",
         "operate/backup, 2",
+        "operate/rules, 1",
         "develop/ingest, 4",
         "concepts/overview, 1",
         "develop/consumers, 3",

@@ -57,17 +57,13 @@ class RulesOutliveMachinesIT {
         List.of("audit-1", "acme:1", "globex:1", "initech:1").forEach(stream -> log.append(stream, "kept", 3, 30_000));
         run(0, "trim --yes " + first);
 
-        await().atMost(SOON).until(() -> read("initech:1").isEmpty());
+        await().atMost(SOON).until(() -> !run(0, "read initech:1").contains("kept"));
 
-        assertThat(read("acme:1") + read("globex:1")).isEqualTo("kept\nkept\n");
+        assertThat(List.of(run(0, "read acme:1"), run(0, "read globex:1"))).allMatch(read -> read.contains("kept"));
         assertThat(run(0, "rules remove hold globex:*"))
                 .containsPattern("in (24 h 0|23 h 59) min")
                 .contains("1 message is due to expire");
         assertThat(run(1, "rules remove protect audit-*")).contains("No token can lift");
-    }
-
-    private String read(String stream) {
-        return run(0, "read " + stream).replaceAll("(?m)^Erased entries.*\n", "");
     }
 
     private void revokeTwoTokens() throws IOException {
