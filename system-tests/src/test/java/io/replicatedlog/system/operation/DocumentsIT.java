@@ -57,9 +57,7 @@ class DocumentsIT {
 
     @BeforeEach
     void emptyLog() {
-        assertThat(cluster.primary().client().post("/api/test/clean", "").status())
-                .isEqualTo(200);
-        cluster.awaitAllCaughtUp();
+        SharedCluster.empty(cluster);
     }
 
     @ParameterizedTest
