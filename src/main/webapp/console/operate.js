@@ -55,7 +55,7 @@ async function losses(before) {
 
 /** @param {string[] | undefined} otherRules */
 function warning(otherRules) {
-  return otherRules ? ` This node has other rules than the present primary (${otherRules.join(', ')}), and only the primary's rules count.` : '';
+  return otherRules ? ` This node has other rules than the present primary (${otherRules.join(', ')}), and its settings will count beside the rules of the log.` : '';
 }
 
 /**

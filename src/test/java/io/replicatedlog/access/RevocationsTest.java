@@ -56,6 +56,24 @@ class RevocationsTest {
     }
 
     @Test
+    void shouldGiveTheLogNeitherAHalfWrittenLineNorThePartsOfAToken() throws IOException {
+        Files.writeString(file, "# since May\norders # Ada has left\n");
+        Revocations revoked = Revocations.follow(file, time);
+
+        Files.writeString(file, "orders\nsto");
+        time.advance(2_000);
+        assertThat(revoked.rules()).hasToString("[revoke orders]");
+
+        Files.writeString(file, "orders\nstock\n");
+        time.advance(4_000);
+        assertThat(revoked.rules()).hasToString("[revoke orders, revoke stock]");
+
+        Files.writeString(file, "eyJhbGciOiJSUzI1NiJ9\nsignature\n");
+        time.advance(4_000);
+        assertThat(revoked.rules()).hasToString("[revoke orders, revoke stock]");
+    }
+
+    @Test
     void shouldFollowTheFileAndNotAdmitATokenWhileTheFileIsRewritten() throws IOException {
         Files.writeString(file, "orders\n");
         Revocations revoked = Revocations.follow(file, time);

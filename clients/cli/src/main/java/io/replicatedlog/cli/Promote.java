@@ -42,7 +42,7 @@ final class Promote implements Callable<Integer> {
         List<String> otherRules = state.isOfPrimary() ? otherRules(url, state.body()) : List.of();
         if (!otherRules.isEmpty()) {
             shell.note("Warning: " + url + " has other rules than the present primary (" + String.join(", ", otherRules)
-                    + "), and only the primary's rules count");
+                    + "), and its settings will count beside the rules of the log");
         }
         List<String> missing =
                 NodeStates.around(state, calls, connection.urls()).missingGuards(url);

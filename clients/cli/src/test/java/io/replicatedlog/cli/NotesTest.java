@@ -75,6 +75,14 @@ class NotesTest {
     }
 
     @Test
+    void shouldImportNoEntryOfTheRules() {
+        assertThat(run(0, "append --json", export("log:rules", "a", "log:rules")).err())
+                .contains("Leaving out the entries of log:rules, from line 1 on")
+                .hasLineCount(1);
+        assertThat(box.node.appended()).map(ExportedEntry::stream).containsExactly("a");
+    }
+
+    @Test
     void shouldImportNothingOfConsumersAndSayThatOnce() {
         assertThat(run(0, "append --json", export("a", "consumer:c", "failed:c", "consumers", "consumer:c"))
                         .err())

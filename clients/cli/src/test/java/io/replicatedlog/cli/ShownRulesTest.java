@@ -49,6 +49,20 @@ class ShownRulesTest {
     }
 
     @Test
+    void shouldShowHoldsWaitingChangesAndDisagreements() {
+        String rules = ",'rules':{'holds':['a*'],'notes':['keep 1d stays'],'omitted':2,'waiting':[{'offset':7,'by':'eve',"
+                + "'action':'remove','rules':['hold a*'],'count':3,'remainingSeconds':86399,'obstacle':'b differs'}]}";
+        answer(rules, rules);
+
+        assertThat(box.succeed("status")).endsWith("""
+                Holds: a*
+                Waiting change 7 by eve: remove hold a* and 2 more in 23 h 59 min, but not while b differs
+                Note: keep 1d stays
+                The command rules lists 2 more
+                """);
+    }
+
+    @Test
     void shouldShowNothingForTwoReleasesWithoutRules() {
         answer("", ",'protect':[],'expire':[],'createLog':true");
 

@@ -121,10 +121,10 @@ class GuardsIT {
 
                 assertThat(command(guarded, "promote " + lax.url()).output()).contains("(" + kinds + ")");
 
-                page.awaitText("#nodes li", "lacks guards of this node: keep, create-log");
-                page.awaitText("#rules", ": none");
+                page.awaitText("#nodes li", "lacks guards of this node: create-log");
+                page.awaitText("#rules", ": keep 90d");
                 assertThat(command(lax, "status").output())
-                        .containsPattern(lax.url() + " +primary .* lacks guards of other nodes: keep, create-log\n");
+                        .containsPattern(lax.url() + " +primary .* lacks guards of other nodes: create-log\n");
             } finally {
                 browser.quit();
             }

@@ -79,7 +79,7 @@ class SettingsIT {
     @Test
     @Order(1)
     void shouldKeepAndCopyEntriesAboveNewLimits() {
-        cluster.nodes().forEach(node -> assertThat(node.client().messages()).containsExactly(OLD, OLD, OLD));
+        cluster.nodes().forEach(node -> assertThat(messagesOfClients(node.client())).containsExactly(OLD, OLD, OLD));
     }
 
     @Test
@@ -177,7 +177,6 @@ class SettingsIT {
         for (int i = 0; i < 100; i++) {
             assertThat(primary.append(message, 2).status()).isEqualTo(200);
         }
-        long end = primary.end();
 
         await("the oldest entries are trimmed, and their files deleted")
                 .atMost(Duration.ofSeconds(30))
@@ -185,9 +184,10 @@ class SettingsIT {
                         .allMatch(node -> bytes(node) < RETENTION_BYTES + 2 * SEGMENT_BYTES + 2_000));
 
         for (LibertyNode node : cluster.nodes()) {
-            long kept = end - node.client().cluster().getInt("start");
-            assertThat(kept * (message.length() + 60)).as(node.name()).isGreaterThanOrEqualTo(RETENTION_BYTES);
-            assertThat(node.client().messages()).hasSize((int) kept).containsOnly(message);
+            assertThat(node.client().messages().size() * (message.length() + 60L))
+                    .as(node.name())
+                    .isGreaterThanOrEqualTo(RETENTION_BYTES);
+            assertThat(messagesOfClients(node.client())).containsOnly(message);
         }
     }
 
@@ -198,20 +198,27 @@ class SettingsIT {
                 LibertyNode full = alone("full", "REPLICATEDLOG_DISK_RESERVE_BYTES", Long.MAX_VALUE / 4)) {
             LogClient client = forgets.awaitReady().client();
             long startNs = System.nanoTime();
-            assertThat(client.append("old", 1).offset()).isZero();
+            long old = client.append("old", 1).offset();
 
             await("the entry is trimmed")
                     .atMost(Duration.ofSeconds(30))
-                    .until(() -> client.cluster().getInt("start") == 1);
+                    .until(() -> client.cluster().getInt("start") > old);
             assertThat(Duration.ofNanos(System.nanoTime() - startNs))
                     .isGreaterThanOrEqualTo(Duration.ofMillis(retentionMs));
-            assertThat(client.append("new", 1).offset()).isEqualTo(1);
-            assertThat(client.messages()).containsExactly("new");
+            assertThat(client.append("new", 1).offset()).isGreaterThan(old);
+            assertThat(messagesOfClients(client)).containsExactly("new");
 
             assertThat(full.awaitReady().client().append("refused", 1).problem())
                     .isEqualTo("log-full");
             assertThat(full.client().messages()).isEmpty();
         }
+    }
+
+    /** Without the entries that record the retention. */
+    private static List<String> messagesOfClients(LogClient client) {
+        return client.messages().stream()
+                .filter(message -> !message.contains("\"setting\":true"))
+                .toList();
     }
 
     private static LibertyNode alone(String name, String variable, Object value) {

@@ -231,7 +231,7 @@ class StreamedAnswersIT {
             case REPLACED_LOG -> replaceLog();
             case DAMAGE -> {
                 BitFlip.in(node.lastSegment(), 500L * MESSAGE.length());
-                assertThat(client.get("/api/v1/entries?from=498&limit=3").status())
+                assertThat(client.get("/api/v1/entries?from=498&limit=10").status())
                         .isEqualTo(503);
             }
             case STOP -> node.stop();
@@ -244,7 +244,9 @@ class StreamedAnswersIT {
             Download.Result result = curl(new Case(LOG_LINES, protocol)).finish();
 
             assertThat(result.status()).as("%s: %s", protocol, result.errors()).isZero();
-            assertThat(result.output().lines().count()).as("%s", protocol).isEqualTo(ENTRIES);
+            assertThat(result.output().lines().filter(line -> !line.contains("log:rules")).count())
+                    .as("%s", protocol)
+                    .isEqualTo(ENTRIES);
         }
     }
 
@@ -261,7 +263,7 @@ class StreamedAnswersIT {
         assertThat(result.status()).as(result.errors()).isZero();
         Path file = Files.writeString(directory.resolve("backup"), result.output(), ISO_8859_1);
         assertThat(Download.command("check", file.toString()).finish().output())
-                .contains("from offset 0 to before " + ENTRIES);
+                .containsPattern("from offset 0 to before " + ENTRIES / 10 + "[0-9] "); // with the entries of the rules
         await("retention catches up")
                 .atMost(Duration.ofSeconds(20))
                 .until(() -> client.cluster().getInt("start") > 550);
