@@ -163,6 +163,10 @@ public final class RuleRequests {
         boolean waits =
                 weakens(atOnce, now.with(book.after(seen.mark().end(), new RulesEntry.Cancel(superseded, ""))), next)
                         && (wait.ms() > 0 || members.obstacleToLifting(atOnce).isPresent());
+        if (waits && rules.size() > 1 && now.deletesMoreThan(next)) {
+            throw refusal(
+                    "Some of these rules delete less, but would have to wait with the others; send them separately");
+        }
         return new Plan(
                 new Result(waits ? Outcome.WAITING : Outcome.APPLIED, OptionalLong.empty(), superseded, next),
                 Optional.of(new RulesEntry.Change(
@@ -191,7 +195,11 @@ public final class RuleRequests {
                     throw refusal("No token can lift " + setting.asSetting() + ". Remove it from every node first");
                 });
         return logged.filter(rule -> wanted.limit().isEmpty() || rule.isSame(wanted))
-                .orElseThrow(() -> refusal("The log has no rule " + wanted));
+                .orElseThrow(() -> refusal("The log has no rule " + wanted
+                        + new WaitingChanges(now.book())
+                                .naming(wanted.key())
+                                .map(offset -> " yet; to stop the waiting change " + offset + ", cancel it")
+                                .orElse("")));
     }
 
     /** A recorded setting that this node lacks deletes nothing, so the same rule from a token is a change. */

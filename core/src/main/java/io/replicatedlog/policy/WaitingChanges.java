@@ -6,6 +6,7 @@ import io.replicatedlog.rulebook.RuleChange.Logged;
 import io.replicatedlog.syntax.PatternMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,6 +27,15 @@ record WaitingChanges(RuleBook book) {
         Set<Rule.Key> keys = rules.stream().map(Rule::key).collect(Collectors.toSet());
         return offsets(withWider(
                 logged -> logged.change().rules().stream().map(Rule::key).anyMatch(keys::contains), keys));
+    }
+
+    /** The offset of a change that names a rule. */
+    Optional<Long> naming(Rule.Key key) {
+        return book.waiting().stream()
+                .filter(logged ->
+                        logged.change().rules().stream().map(Rule::key).anyMatch(key::equals))
+                .map(Logged::offset)
+                .findFirst();
     }
 
     /** The changes that must go on waiting, if these do. */

@@ -212,6 +212,7 @@ class RulingNodeTest extends LoneNode {
                            | keep 1d                       | remove keep 2d                | has no rule keep 2d
                            |                               | add hold a,keep 1d            | rules of one kind
                            |                               | add expire a 1d,expire a 2d   | more than one rule expire a
+                           | expire a 1d                   | add expire a 1y,expire b 1y   | send them separately
             """)
     void shouldRejectAContradictionWithItsCause(String given, String rules, String change, String cause) {
         startWith(given);
@@ -244,6 +245,7 @@ class RulingNodeTest extends LoneNode {
         long first = rule("add expire a 1d").offset().orElseThrow();
 
         assertThat(rule("add expire a 1d").offset()).hasValue(first);
+        assertThatThrownBy(() -> rule("remove expire a")).hasMessageContaining("stop the waiting change " + first);
         assertThat(log().end()).isEqualTo(first + 1);
     }
 

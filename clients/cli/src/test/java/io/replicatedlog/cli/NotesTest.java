@@ -76,7 +76,8 @@ class NotesTest {
 
     @Test
     void shouldImportNoEntryOfTheRules() {
-        assertThat(run(0, "append --json", export("log:rules", "a", "log:rules")).err())
+        assertThat(run(0, "append --json", export("log:rules", "a", "log:rules"))
+                        .err())
                 .contains("Leaving out the entries of log:rules, from line 1 on")
                 .hasLineCount(1);
         assertThat(box.node.appended()).map(ExportedEntry::stream).containsExactly("a");

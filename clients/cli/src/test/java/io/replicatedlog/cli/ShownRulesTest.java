@@ -50,8 +50,9 @@ class ShownRulesTest {
 
     @Test
     void shouldShowHoldsWaitingChangesAndDisagreements() {
-        String rules = ",'rules':{'holds':['a*'],'notes':['keep 1d stays'],'omitted':2,'waiting':[{'offset':7,'by':'eve',"
-                + "'action':'remove','rules':['hold a*'],'count':3,'remainingSeconds':86399,'obstacle':'b differs'}]}";
+        String rules =
+                ",'rules':{'holds':['a*'],'notes':['keep 1d stays'],'omitted':2,'waiting':[{'offset':7,'by':'eve',"
+                        + "'action':'remove','rules':['hold a*'],'count':3,'remainingSeconds':86399,'obstacle':'b differs'}]}";
         answer(rules, rules);
 
         assertThat(box.succeed("status")).endsWith("""

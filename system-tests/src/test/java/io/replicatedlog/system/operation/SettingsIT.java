@@ -79,7 +79,8 @@ class SettingsIT {
     @Test
     @Order(1)
     void shouldKeepAndCopyEntriesAboveNewLimits() {
-        cluster.nodes().forEach(node -> assertThat(messagesOfClients(node.client())).containsExactly(OLD, OLD, OLD));
+        cluster.nodes()
+                .forEach(node -> assertThat(messagesOfClients(node.client())).containsExactly(OLD, OLD, OLD));
     }
 
     @Test

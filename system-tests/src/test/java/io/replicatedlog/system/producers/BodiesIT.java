@@ -87,6 +87,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             new Route("/api/v1/ingest/{name}/v1/logs", "application/x-protobuf", protobuf(), "HTTP/1.1 200", RECORDS),
             Route.answering("/v1/trim", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/erase", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
+            Route.answering("/v1/rules", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/consumers/{name}/set-aside", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/consumers/{name}/retry", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/consumers/{name}/dismiss", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),

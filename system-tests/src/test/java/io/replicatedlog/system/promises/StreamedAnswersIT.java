@@ -244,7 +244,10 @@ class StreamedAnswersIT {
             Download.Result result = curl(new Case(LOG_LINES, protocol)).finish();
 
             assertThat(result.status()).as("%s: %s", protocol, result.errors()).isZero();
-            assertThat(result.output().lines().filter(line -> !line.contains("log:rules")).count())
+            assertThat(result.output()
+                            .lines()
+                            .filter(line -> !line.contains("log:rules"))
+                            .count())
                     .as("%s", protocol)
                     .isEqualTo(ENTRIES);
         }
