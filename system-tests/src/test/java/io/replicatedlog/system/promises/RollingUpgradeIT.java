@@ -87,6 +87,8 @@ class RollingUpgradeIT {
             await().untilAsserted(() ->
                     assertThat(old.data().resolve("stream-index/CURRENT")).exists());
             upgradeUnderLoad(old, updated);
+            promote(updated, old);
+            awaitRecordedSetting(updated);
             assertBecomesPrimary(updated, old);
             assertBecomesPrimary(old, updated);
             assertServeStreams(both);
@@ -179,6 +181,15 @@ class RollingUpgradeIT {
         }
     }
 
+    /** The entry can lie anywhere among the appends that have run during the upgrade. */
+    private void awaitRecordedSetting(LibertyNode primary) {
+        String rule = "{\"add\":[\"protect audit-*\"],\"setting\":true}";
+        int place = await("the primary records its setting, now that no member ignores it")
+                .atMost(ELECTION)
+                .until(() -> primary.client().messages().indexOf(rule), found -> found >= 0);
+        messages.add(place, rule);
+    }
+
     /** Restarts a node of the last release with this version, on the same data. */
     private static void upgrade(LibertyNode node) {
         node.stop();
@@ -194,7 +205,8 @@ class RollingUpgradeIT {
         await("either node is the primary").atMost(ELECTION).until(() -> leads(one, other) || leads(other, one));
     }
 
-    private static void awaitAppends(LibertyNode primary, LibertyNode secondary) {
+    private static void promote(LibertyNode primary, LibertyNode secondary) {
+        assertThat(secondary.client().promote(primary.url()).status()).isEqualTo(200);
         await(primary.name() + " is the primary").atMost(ELECTION).until(() -> leads(primary, secondary));
     }
 
@@ -233,8 +245,7 @@ class RollingUpgradeIT {
 
     /** Makes a node the primary, and checks that the secondary follows it and forwards appends. */
     private void assertBecomesPrimary(LibertyNode primary, LibertyNode secondary) {
-        assertThat(secondary.client().promote(primary.url()).status()).isEqualTo(200);
-        awaitAppends(primary, secondary);
+        promote(primary, secondary);
         for (LibertyNode node : List.of(primary, secondary)) {
             String message = node.name() + ", with the primary " + primary.name();
             assertThat(node.client().append(message, 2).status()).isEqualTo(200);
