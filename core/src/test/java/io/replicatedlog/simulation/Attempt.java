@@ -11,6 +11,7 @@ import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.syntax.Erasure;
+import io.replicatedlog.syntax.StreamName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,14 +113,25 @@ final class Attempt {
         };
     }
 
+    /** A primary that is the only member records its retention. No client has appended that entry. */
+    static boolean isRule(String message) {
+        return message.startsWith("{");
+    }
+
     /** The number of messages that follow this one in its append. */
     static int following(String message) {
+        if (isRule(message)) {
+            return 0;
+        }
         int number = message.indexOf('.') + 1;
         return Integer.parseInt(message.substring(number, message.indexOf(':', number))) - 1;
     }
 
     /** The stream of a message, which follows from its text; {@code ""} for none. */
     static String streamOf(String message) {
+        if (isRule(message)) {
+            return StreamName.RULES;
+        }
         if (message.endsWith(ERASURE)) {
             return Erasure.STREAM;
         }

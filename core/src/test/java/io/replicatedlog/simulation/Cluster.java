@@ -28,7 +28,7 @@ final class Cluster {
     /** By node, the other one that its address leads to. */
     final Map<Node, Node> misdirected = new HashMap<>();
 
-    /** What one node knows of another's rules. By default nothing, so it records no settings, which most invariants would take for messages. */
+    /** What one node knows of another's rules. By default nothing, so only a lone member records its settings. */
     BiFunction<Node, Node, Optional<MemberRules.Report>> reportsOfRules = (_, _) -> Optional.empty();
 
     /** Creates the nodes without starting them. */

@@ -94,6 +94,7 @@ final class Node {
             // A log below the start of another one is replaced in several steps, between which the process may end.
             if (isUp() && !disk.isDamaged() && log().end() >= cluster.archive.highestStart()) {
                 List<String> readable = messages(readableEnd(ReadLevel.LOCAL));
+                run.history().isThere(readable.stream().filter(Attempt::isRule).toList());
                 run.history().shows(machine.name, readable);
                 List<String> committed = readable.subList(0, (int) readableEnd(ReadLevel.COMMITTED));
                 run.history().commits(machine.name, committed);

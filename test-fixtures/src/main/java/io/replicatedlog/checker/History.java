@@ -150,12 +150,12 @@ public final class History {
         }
     }
 
-    /** The log held these messages before the first append. */
+    /** The log holds these messages, although no client of this history has appended them. */
     public synchronized void isThere(Collection<String> messages) {
         earlier.addAll(messages);
     }
 
-    /** Returns whether the log held a message before the first append. */
+    /** Returns whether a message is in the log without an append of this history. */
     public synchronized boolean wasThere(String message) {
         return earlier.contains(message);
     }
