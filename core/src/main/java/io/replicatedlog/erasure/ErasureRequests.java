@@ -333,7 +333,7 @@ public final class ErasureRequests {
 
     /** @return completes once the last of the erasures is committed; with {@code null} if there is none */
     private CompletionStage<Last> append(List<String> messages, String writer, RulesMark mark) {
-        int nodes = intake.primary().members().map(all -> all.list().size()).orElse(1);
+        int nodes = intake.primary().memberCount();
         CompletionStage<Last> last = CompletableFuture.completedStage(null);
         for (int from = 0; from < messages.size(); from += MAX_AT_ONCE) {
             List<String> some = messages.subList(from, Math.min(messages.size(), from + MAX_AT_ONCE));

@@ -80,8 +80,12 @@ public record RuleUpkeep(
 
     /** A setting also cancels the changes that would lift it. A long file of revoked tokens may fill only half of the log's rules. */
     private static Optional<RulesEntry> recording(Policy policy) {
-        Map<Boolean, List<Rule>> byRevoking = policy.unrecorded().stream()
-                .collect(Collectors.partitioningBy(rule -> rule.kind() == Rule.Kind.REVOKE));
+        List<Rule> unrecorded = policy.unrecorded();
+        if (unrecorded.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<Boolean, List<Rule>> byRevoking =
+                unrecorded.stream().collect(Collectors.partitioningBy(rule -> rule.kind() == Rule.Kind.REVOKE));
         long revoked = policy.book().rules().stream()
                 .filter(one -> one.isSetting() && one.rule().kind() == Rule.Kind.REVOKE)
                 .count();

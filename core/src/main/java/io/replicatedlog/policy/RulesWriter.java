@@ -39,7 +39,7 @@ public record RulesWriter(LoggedRules rules, AppendIntake intake) {
     }
 
     private Append.Accepted append(Seen seen, RulesEntry entry, String writer, int timeoutMs) {
-        int members = intake.primary().members().map(all -> all.list().size()).orElse(1);
+        int members = intake.primary().memberCount();
         return intake.append(
                 Append.ofRules(entry.message(), writer, seen.mark().epoch().logId(), members), seen.mark(), timeoutMs);
     }

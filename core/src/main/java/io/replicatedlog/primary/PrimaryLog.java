@@ -569,6 +569,11 @@ public final class PrimaryLog {
         return Optional.ofNullable(current).map(PrimaryEpoch::members);
     }
 
+    /** 1 without an epoch. */
+    public int memberCount() {
+        return members().map(all -> all.list().size()).orElse(1);
+    }
+
     /**
      * Changes the members by one node, if {@link #requireChangeable} allows it now. The new list is stored before it
      * counts.

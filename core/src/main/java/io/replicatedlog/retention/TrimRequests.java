@@ -159,7 +159,7 @@ public final class TrimRequests {
 
     private CompletionStage<Outcome> record(Step trim, String writer) {
         String message = "{\"from\":" + trim.from() + ",\"before\":" + trim.before() + "}";
-        int members = primary.members().map(all -> all.list().size()).orElse(1);
+        int members = primary.memberCount();
         return intake.appendToMakeRoom(
                         Append.ofTrim(message, writer, trim.mark().epoch().logId(), members), OptionalInt.of(RECORD_MS))
                 .outcome();

@@ -103,7 +103,7 @@ class ClusterState {
         Optional<ChangeDocument> leading = leading();
         Optional<Epoch> currentEpoch =
                 log.currentEpoch().or(() -> identity.load().currentEpoch());
-        int nodes = log.members().map(members -> members.list().size()).orElse(1);
+        int nodes = log.memberCount();
         VisibleRules visible = rulesFor(caller);
         return new PrimaryDocument(
                 Leadership.Role.PRIMARY.name(),

@@ -74,8 +74,8 @@ final class ArchivedRules {
             damage = e;
         }
         if (part.from() > end && damage == null) {
-            book = RuleBook.EMPTY; // the entries of an accepted gap may have removed all rules, and then no copy
-            // follows
+            // The entries of an accepted gap may have removed all rules, and then no copy follows.
+            book = RuleBook.EMPTY;
         }
         try {
             archive.read(part, (previousEpoch, records) -> {

@@ -3,16 +3,15 @@ package io.replicatedlog.rulebook;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.rulebook.RuleChange.Logged;
 import io.replicatedlog.syntax.PatternMap;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rules and the waiting changes that the entries of a log add up to. It depends on no clock and no setting. Immutable. */
@@ -152,17 +151,11 @@ public final class RuleBook {
 
     /** As {@link #copy}, without the waiting changes. */
     public RulesEntry.Copy copyInForce() {
-        Map<Logged, List<Rule>> byOrigin = new HashMap<>();
-        List<Logged> origins = new ArrayList<>();
-        for (Standing standing : rules.values()) {
-            List<Rule> added = byOrigin.computeIfAbsent(standing.origin(), _ -> new ArrayList<>());
-            if (added.isEmpty()) {
-                origins.add(standing.origin());
-            }
-            added.add(standing.rule());
-        }
-        return new RulesEntry.Copy(origins.stream()
-                .map(origin -> origin.with(byOrigin.get(origin), false))
+        Map<Logged, List<Rule>> byOrigin = rules.values().stream()
+                .collect(Collectors.groupingBy(
+                        Standing::origin, LinkedHashMap::new, Collectors.mapping(Standing::rule, Collectors.toList())));
+        return new RulesEntry.Copy(byOrigin.entrySet().stream()
+                .map(added -> added.getKey().with(added.getValue(), false))
                 .toList());
     }
 }
