@@ -23,8 +23,12 @@ import org.junit.jupiter.api.Test;
 class RulesBenchmark {
 
     private static final int WARM_UP_S = Integer.getInteger("bench.warmUpSeconds", 120);
-    private static final int ROUNDS = Integer.getInteger("bench.rounds", 9);
-    private static final int ROUND_S = 4;
+    private static final int ROUNDS = Integer.getInteger("bench.rounds", 11);
+    private static final int ROUND_S = 5;
+
+    /** In this time the nodes read the change, and the log outgrows the size at which it often repeats its rules. */
+    private static final int SETTLE_S = 10;
+
     private static final int CHANGES = 21;
 
     /** Each stands for a thousand rules. One of the rules of expiry covers the stream of the appends. */
@@ -43,6 +47,15 @@ class RulesBenchmark {
     private SecuredCluster cluster;
     private Member primary;
 
+    /** The appends per second of each round, right after its change and later. */
+    private record Rates(List<Long> first, List<Long> settled) {
+
+        void report(String rules) {
+            say("appends %s, after the change: %.0f/s, of %s", rules, median(first), first);
+            say("appends %s, settled: %.0f/s, of %s", rules, median(settled), settled);
+        }
+    }
+
     @Test
     void shouldMeasureManyRules() throws Exception {
         Map<String, String> settings = LibertyCluster.with(
@@ -54,16 +67,14 @@ class RulesBenchmark {
             primary = cluster.awaitPrimary();
             changeAll("add");
             rate(WARM_UP_S);
-            List<Long> with = new ArrayList<>();
-            List<Long> without = new ArrayList<>();
+            Rates with = new Rates(new ArrayList<>(), new ArrayList<>());
+            Rates without = new Rates(new ArrayList<>(), new ArrayList<>());
             for (int round = 0; round < ROUNDS; round++) {
-                changeAll("remove");
-                without.add(settledRate());
-                changeAll("add");
-                with.add(settledRate());
+                measureAfter("remove", without);
+                measureAfter("add", with);
             }
-            say("appends without rules: %.0f/s, of %s", median(without), without);
-            say("appends with 10,000 rules: %.0f/s, of %s", median(with), with);
+            without.report("without rules");
+            with.report("with 10,000 rules");
 
             List<Long> delays =
                     IntStream.range(0, CHANGES).mapToObj(this::revokeMs).toList();
@@ -87,13 +98,14 @@ class RulesBenchmark {
     }
 
     /** Other rules of expiry make each node read its log again, so that is kept short. */
-    private long settledRate() {
+    private void measureAfter(String action, Rates rates) {
+        changeAll(action);
         primary.admin()
                 .post(
                         "/api/v1/trim",
                         "{\"force\":true,\"before\":" + primary.admin().end() + "}");
-        rate(2);
-        return rate(ROUND_S);
+        rates.first().add(rate(SETTLE_S));
+        rates.settled().add(rate(ROUND_S));
     }
 
     private long rate(int seconds) {
