@@ -1,7 +1,9 @@
 package io.replicatedlog.system.benchmark;
 
+import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.RecordFormat;
@@ -51,6 +53,7 @@ class BookkeepingBenchmark {
 
     @Test
     void shouldMeasurePositionsAndDelays() throws Exception {
+        assumeTrue(Files.isDirectory(Path.of("clients/node/dist")), "needs .ci/clients build");
         ReleasedPackages old = ReleasedPackages.unpack(folder.resolve("old"));
         Files.createSymbolicLink(
                 Files.createDirectory(folder.resolve("node_modules")).resolve("replicated-log"),
@@ -139,7 +142,7 @@ class BookkeepingBenchmark {
             sent = due;
             Pause.ofMs(startMs + sent * everyMs - System.currentTimeMillis());
         }
-        System.out.printf("%d events in %d s%n", events, (System.currentTimeMillis() - startMs) / 1_000);
+        say("%d events in %d s", events, (System.currentTimeMillis() - startMs) / 1_000);
         Records stored = recordsOf(primary, from);
         awaitHandlers(printed, events);
         for (String group : List.of("new-", "orders", "old-")) {
@@ -148,8 +151,8 @@ class BookkeepingBenchmark {
                     .filter(offset -> stored.streamAt(offset).startsWith("consumer:" + group))
                     .mapToInt(stored::sizeAt)
                     .summaryStatistics();
-            System.out.printf(
-                    "  consumer:%s* has %d positions of %.0f bytes: %.2f times the messages%n",
+            say(
+                    "  consumer:%s* has %d positions of %.0f bytes: %.2f times the messages",
                     group, bytes.getCount(), bytes.getAverage(), 1.0 * bytes.getSum() / events / EVENT_BYTES);
         }
         consumers.forEach((name, program) -> printDelays(name, program.printed().substring(printed.get(name))));
@@ -178,8 +181,8 @@ class BookkeepingBenchmark {
 
     private static void printDelays(String name, String printed) {
         long[] micros = delaysIn(printed).sorted().toArray();
-        System.out.printf(
-                "  %s: %.1f ms (median), %.1f ms (95th percentile)%n",
+        say(
+                "  %s: %.1f ms (median), %.1f ms (95th percentile)",
                 name, micros[micros.length / 2] / 1e3, micros[micros.length * 95 / 100] / 1e3);
     }
 

@@ -2,6 +2,7 @@ package io.replicatedlog.system.benchmark;
 
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
@@ -26,6 +27,7 @@ class ClientsBenchmark {
 
     @Test
     void shouldMeasureBurstsBesideTheLastRelease(@TempDir Path folder) throws IOException {
+        assumeTrue(Files.isDirectory(Path.of("clients/node/dist")), "needs .ci/clients build");
         ReleasedPackages old = ReleasedPackages.unpack(folder.resolve("old"));
         Files.createSymbolicLink(
                 Files.createDirectory(folder.resolve("node_modules")).resolve("replicated-log"),
