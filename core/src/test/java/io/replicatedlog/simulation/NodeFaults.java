@@ -2,6 +2,7 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.election.FirstCopy;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -45,13 +46,18 @@ record NodeFaults(Run run, Cluster cluster, Consumer<Node> replaced) {
             case 2 -> node.machine.pause();
             case 3 -> isolate(node, true);
             default -> {
-                if (cluster.nodes.stream().allMatch(one -> one.knowsLog() && one.disk.isComplete())) {
+                if (cluster.nodes.stream().allMatch(NodeFaults::hasWholeCopy)) {
                     node.loseStorage();
                     replaced.accept(node);
                 }
             }
         }
         run.time.after(forMs, () -> repair(node));
+    }
+
+    /** After a restore, one disk has the only copy for a while. */
+    private static boolean hasWholeCopy(Node node) {
+        return node.knowsLog() && node.disk.isComplete() && !FirstCopy.isUnfinishedAt(node.identity());
     }
 
     private void isolate(Node node, boolean isCut) {
