@@ -46,6 +46,7 @@ paths:
           schema: { type: string }
           example: '"42"'
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       requestBody:
         required: true
         content:
@@ -81,6 +82,7 @@ paths:
         "412": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "422": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
@@ -98,6 +100,7 @@ paths:
         1,000 appends and 10,000 messages. A malformed request stores nothing.
       parameters:
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       requestBody:
         required: true
         content:
@@ -133,6 +136,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -200,6 +204,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
     options:
       tags: [Streams]
@@ -229,6 +234,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
 
   /api/v1/ingest/{name}/v1/logs:
@@ -289,6 +295,7 @@ paths:
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The messages, streamed
@@ -308,6 +315,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -322,6 +330,7 @@ paths:
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The end offset of this node's log
@@ -335,6 +344,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -375,6 +385,7 @@ paths:
         - $ref: "#/components/parameters/zone"
         - $ref: "#/components/parameters/decimal"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The entries
@@ -451,6 +462,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -472,6 +484,7 @@ paths:
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The end offset at that level
@@ -487,6 +500,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -507,6 +521,7 @@ paths:
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The entry
@@ -521,6 +536,7 @@ paths:
         "404": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -548,6 +564,7 @@ paths:
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The streams
@@ -563,6 +580,7 @@ paths:
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -594,6 +612,7 @@ paths:
           schema: { type: string }
           example: "*"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       requestBody:
         required: true
         content:
@@ -621,6 +640,7 @@ paths:
         "412": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "422": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
@@ -665,6 +685,7 @@ paths:
         - $ref: "#/components/parameters/zone"
         - $ref: "#/components/parameters/decimal"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The entries
@@ -713,6 +734,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -739,6 +761,7 @@ paths:
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The ETag contains the offset to send as If-Match
@@ -754,6 +777,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -787,6 +811,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -820,6 +845,7 @@ paths:
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
         "404": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -844,6 +870,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "404": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -884,6 +911,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -922,6 +950,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -962,6 +991,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1002,6 +1032,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1040,6 +1071,7 @@ paths:
         "408": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1064,6 +1096,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
 
   /api/v1/ready:
@@ -1108,6 +1141,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
     post:
@@ -1149,6 +1183,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1179,6 +1214,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1203,6 +1239,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "404": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -1223,6 +1260,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
     post:
@@ -1256,6 +1294,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1320,6 +1359,7 @@ paths:
         "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1361,6 +1401,7 @@ paths:
         "410": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1390,6 +1431,7 @@ paths:
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
         - $ref: "#/components/parameters/Log-Last-Entry"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: A part of a backup
@@ -1407,6 +1449,7 @@ paths:
         "404": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -1431,6 +1474,7 @@ paths:
           schema: { type: string, enum: ["true"] }
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Place"
       responses:
         "200":
           description: The node has recorded the result
@@ -1442,6 +1486,7 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "404": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -1463,6 +1508,46 @@ paths:
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
         "404": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
+  /api/v1/history:
+    get:
+      tags: [Log]
+      operationId: readHistory
+      summary: Read the id of the log, and the logs from which it was restored
+      description: Any valid token may call this. The read is linearizable.
+      parameters:
+        - $ref: "#/components/parameters/Log-Known"
+        - $ref: "#/components/parameters/Log-Last-Entry"
+      responses:
+        "200":
+          description: The log and its ancestors
+          headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
+            Log-Forks: { $ref: "#/components/headers/forks" }
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [logId, forks]
+                properties:
+                  logId: { type: string, format: uuid }
+                  forks:
+                    type: array
+                    description: The oldest ancestor first. The log has the entries of each one below its offset
+                    items:
+                      type: object
+                      required: [logId, offset]
+                      properties:
+                        logId: { type: string, format: uuid }
+                        offset: { type: integer, format: int64, minimum: 0 }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -1543,12 +1628,27 @@ components:
       in: header
       description: The Log-Id of an earlier response. If the log was restored or replaced since, the request is rejected (409)
       schema: { type: string, format: uuid }
+    Log-Place:
+      name: Log-Place
+      in: header
+      description: >-
+        OFFSET/LOG-ID, where you have read that log below the offset, optionally after its Log-Forks and a comma. It takes the place of
+        Log-Id, and a restored log accepts it unless it has lost some of those entries (409, with lostFrom and lostBefore). A log
+        from which yours was restored answers 421
+      schema: { type: string }
+    Log-Known:
+      name: Log-Known
+      in: header
+      description: >-
+        The id of the log that you use, for every route that needs a role. A log that is neither this one nor restored from it
+        answers 421, and does nothing
+      schema: { type: string, format: uuid }
     Log-Last-Entry:
       name: Log-Last-Entry
       in: header
       description: >-
         The highest Log-Last-Entry you have received, or start. If the log has lost that entry, as after a snapshot rollback,
-        you get 409. Server-sent events instead send a cut to offset 0, and report the next value in the lastEntry field of
+        you get 409. Server-sent events instead send a cut, and report the next value in the lastEntry field of
         position events
       schema: { type: string }
     logId:
@@ -1699,7 +1799,7 @@ components:
     Last-Event-ID:
       name: Last-Event-ID
       in: header
-      description: "For server-sent events: the id of the last event received; the stream resumes after it, and from is ignored"
+      description: "For server-sent events: the id of the last event received, or an offset; the stream resumes after it, and from is ignored"
       schema: { type: string }
       example: "17"
     lastEventId:
@@ -1735,6 +1835,10 @@ components:
     logId:
       description: The id of the log, which changes with a restore; absent while the node does not know it
       schema: { type: string, format: uuid }
+    forks:
+      description: >-
+        Only in a restored log, on every route that needs a role: OFFSET/LOG-ID for each ancestor, the oldest first, with commas
+      schema: { type: string }
     erased:
       description: Present if the response omits, or may omit, erased entries of the stream or prefix
       schema: { type: boolean }
@@ -3071,6 +3175,7 @@ components:
             - urn:replicated-log:problem:end-moved
             - urn:replicated-log:problem:too-large
             - urn:replicated-log:problem:unsupported-media-type
+            - urn:replicated-log:problem:wrong-log
             - urn:replicated-log:problem:key-reused
             - urn:replicated-log:problem:skipped
             - urn:replicated-log:problem:too-many-waiting
@@ -3121,6 +3226,14 @@ components:
         logId:
           type: string
           description: With log-replaced, the id of the current log
+        lostFrom:
+          type: integer
+          format: int64
+          description: With log-replaced, the first of your entries that the log lacks; absent if any of them may differ
+        lostBefore:
+          type: integer
+          format: int64
+          description: With lostFrom, the end of your entries
         error:
           type: string
           description: "With a rejected token, the error of RFC 6750: invalid_token or insufficient_scope"

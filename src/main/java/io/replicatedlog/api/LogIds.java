@@ -5,8 +5,10 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Instance;
@@ -25,7 +27,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Adds the id of the log to the answer to a read, and refuses a read that expects another log. Thread-safe. */
+/** Adds the id of the log to the answer to a read, and refuses a read that expects another log, or a {@link Place} that this one does not
+ * continue. Thread-safe. */
 @Provider
 @LogIds.Checked
 @ApplicationScoped
@@ -73,12 +76,16 @@ public class LogIds implements ContainerRequestFilter {
             throw new BadRequestProblem(ProblemType.NOT_READY, FirstCopy.NOT_READY);
         }
         String header = request.getHeaderString(HEADER);
-        parse(header == null ? request.getUriInfo().getQueryParameters().getFirst(PARAMETER) : header)
-                .ifPresent(expected -> {
+        Optional<UUID> expected =
+                parse(header == null ? request.getUriInfo().getQueryParameters().getFirst(PARAMETER) : header);
+        place(request.getHeaderString(Place.HEADER))
+                .<Runnable>map(place -> () -> place.requireIn(withLog()))
+                .or(() -> expected.map(id -> () -> require(id)))
+                .ifPresent(check -> {
                     if (!isLinearizable(request)) {
-                        require(expected);
+                        check.run();
                     }
-                    request.setProperty(CHECK, (Runnable) () -> require(expected));
+                    request.setProperty(CHECK, check);
                 });
     }
 
@@ -116,10 +123,30 @@ public class LogIds implements ContainerRequestFilter {
         return Optional.ofNullable(value).map(String::strip).map(UUID::fromString);
     }
 
-    private void require(UUID expected) {
-        UUID present = present()
+    /**
+     * @param value {@code null} for none
+     * @throws BadRequestProblem if the value is not a place
+     */
+    public static Optional<Place> place(String value) {
+        try {
+            return Optional.ofNullable(value).map(Place::parse);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    Place.HEADER + " must be the offset at which you continue, a slash and the Log-Id, optionally after"
+                            + " the value of Log-Forks and a comma");
+        }
+    }
+
+    private Identity withLog() {
+        return Optional.of(identity.load())
+                .filter(node -> node.currentEpoch().isPresent())
                 .orElseThrow(() -> new BadRequestProblem(
                         ProblemType.NOT_READY, "This node does not know the id of its log yet; try again in a moment"));
+    }
+
+    private void require(UUID expected) {
+        UUID present = withLog().currentEpoch().orElseThrow().logId();
         if (!present.equals(expected)) {
             throw new OtherLogException(expected, present);
         }

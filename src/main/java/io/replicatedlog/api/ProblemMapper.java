@@ -21,6 +21,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.reading.TooManyReadersException;
+import io.replicatedlog.reading.WrongLogException;
 import io.replicatedlog.retention.TooYoungException;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.streams.IndexBehindException;
@@ -68,10 +69,8 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
                     moved -> Problem.of(ProblemType.END_MOVED, moved.getMessage())
                             .with("end", moved.next())
                             .with("stream", moved.stream())),
-            on(
-                    OtherLogException.class,
-                    other -> Problem.of(ProblemType.LOG_REPLACED, other.getMessage())
-                            .with("logId", other.present().toString())),
+            on(OtherLogException.class, ProblemMapper::replaced),
+            on(WrongLogException.class, wrong -> Problem.of(ProblemType.WRONG_LOG, wrong.getMessage())),
             on(
                     TooYoungException.class,
                     young -> Problem.of(ProblemType.CANNOT_TRIM, young.getMessage())
@@ -186,6 +185,14 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             case EXPIRED_TOKEN, INVALID_TOKEN, REVOKED_TOKEN ->
                 Problem.of(ProblemType.UNAUTHORIZED, why).with(Problem.TOKEN_ERROR, "invalid_token");
         };
+    }
+
+    private static Problem replaced(OtherLogException other) {
+        Problem problem = Problem.of(ProblemType.LOG_REPLACED, other.getMessage())
+                .with("logId", other.present().toString());
+        return other.lost()
+                .map(lost -> problem.with("lostFrom", lost.from()).with("lostBefore", lost.before()))
+                .orElse(problem);
     }
 
     private static Problem endMoved(EndMovedException moved) {

@@ -40,6 +40,7 @@ public enum ProblemType {
     END_MOVED(412, "The log or the stream has a different end offset"),
     TOO_LARGE(413, "The message or the request is too large"),
     UNSUPPORTED_MEDIA_TYPE(415, "The media type of the body is not supported"),
+    WRONG_LOG(421, "The node has another log than the client uses"),
     KEY_REUSED(422, "The Idempotency-Key belongs to a different append"),
     SKIPPED(424, "An earlier append of the request must be repeated first"),
     TOO_MANY_WAITING(429, "Too many appends are waiting"),

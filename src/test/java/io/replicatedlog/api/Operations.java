@@ -56,6 +56,7 @@ final class Operations {
             HEAD /api/v1/streams/{name}: INVALID_STREAM STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             GET /api/v1/backup: NOT_FOUND BEYOND_COMMITTED TRIMMED STORAGE_FAILED TOO_MANY_READERS PRIMARY_UNKNOWN
             GET /api/v1/ages: NOT_FOUND STORAGE_FAILED
+            GET /api/v1/history: PRIMARY_UNKNOWN
             POST /api/v1/backup/result: NOT_FOUND STORAGE_FAILED
             GET /api/v1/messages: TOO_MANY_READERS STORAGE_FAILED TRIMMED PRIMARY_UNKNOWN
             GET /api/v1/entries: STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
@@ -162,7 +163,7 @@ final class Operations {
             }
             if (resource.isAnnotationPresent(RolesAllowed.class)
                     || forms.stream().anyMatch(form -> form.isAnnotationPresent(RolesAllowed.class))) {
-                problems.addAll(EnumSet.of(ProblemType.UNAUTHORIZED, ProblemType.FORBIDDEN));
+                problems.addAll(EnumSet.of(ProblemType.UNAUTHORIZED, ProblemType.FORBIDDEN, ProblemType.WRONG_LOG));
             }
             if (!resource.isAnnotationPresent(FromNodes.class)) {
                 problems.add(ProblemType.BAD_REQUEST); // for an unknown parameter, at least

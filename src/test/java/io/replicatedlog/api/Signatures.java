@@ -5,6 +5,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.replicatedlog.WithoutTests;
 import io.replicatedlog.api.append.BodyFormats;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.reading.Place;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.PathParam;
@@ -67,7 +68,7 @@ public final class Signatures {
                     Stream.of(reads.headers()).map(name -> "header " + name));
         }
         if (annotation instanceof LogIds.Checked) {
-            return Stream.of("query " + LogIds.PARAMETER, "header " + LogIds.HEADER);
+            return Stream.of("query " + LogIds.PARAMETER, "header " + LogIds.HEADER, "header " + Place.HEADER);
         }
         // Of the clients' requests, only reads are suspended. ReadAnswers checks the header for each.
         if (annotation instanceof Suspended) {

@@ -6,6 +6,7 @@ import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.StorageException;
@@ -126,7 +127,7 @@ final class DiskWork {
     }
 
     private CompletionStage<?> copy(long epoch, Member source, LogPosition position) {
-        position.currentEpoch().ifPresent(this::storeSourceLog);
+        position.currentEpoch().ifPresent(followed -> storeSourceLog(followed, position.lineage()));
         LOG.info("Copying the log of " + source + ": it ends at offset " + position.end() + ", this node's log at "
                 + parts.log().end());
         Progress progress = new Progress("entries", 0);
@@ -157,12 +158,15 @@ final class DiskWork {
      * unknown log, and this node would reject every primary; or other members would take its storage for an old copy,
      * because entries that it acknowledged in an earlier epoch are missing.
      */
-    private void storeSourceLog(Epoch source) {
+    private void storeSourceLog(Epoch source, Lineage lineage) {
         parts.identity().update(before -> {
             boolean isKnown = before.currentEpoch()
                     .filter(own -> own.logId().equals(source.logId()) && own.number() >= source.number())
                     .isPresent();
-            return isKnown ? before : before.following(source, Optional.empty(), Optional.empty(), Optional.empty());
+            return isKnown
+                    ? before
+                    : before.following(source, Optional.empty(), Optional.empty(), Optional.empty())
+                            .descending(lineage);
         });
     }
 

@@ -3,12 +3,13 @@ package io.replicatedlog.election;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.storage.Storage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps a client that names its {@link LastEntry} from continuing in another history. A node that lacks the entry may only lag behind, so
+ * Keeps a client that names its {@link LastEntry} or its {@link Place} from continuing in another history. A node that lacks the entry may only lag behind, so
  * a refusal is a linearizable read. Thread-safe.
  */
 public record Witnesses(Storage storage, LinearizableReads reads) {
@@ -25,7 +26,8 @@ public record Witnesses(Storage storage, LinearizableReads reads) {
                 : awaitPresent().thenRun(() -> {
                     if (!last.isIn(storage.log())) {
                         requireIntactSince(incarnation);
-                        throw new OtherLogException(
+                        throw OtherLogException.afterRollback(
+                                last.forkIn(storage.log()),
                                 last,
                                 storage.identity()
                                         .load()
@@ -34,6 +36,18 @@ public record Witnesses(Storage storage, LinearizableReads reads) {
                                         .logId());
                     }
                 });
+    }
+
+    /**
+     * Completes when this node's log continues a place; at once if it does so already.
+     *
+     * @return fails as {@link Place#requireIn} does, and with a {@link NotConfirmedException} if this node cannot tell
+     */
+    public CompletionStage<Void> await(Place place) {
+        return place.isIn(storage.identity().load())
+                ? CompletableFuture.completedFuture(null)
+                : awaitPresent()
+                        .thenRun(() -> place.requireIn(storage.identity().load()));
     }
 
     /** A log that fails, or is opened again, hides entries that the cluster still has. */

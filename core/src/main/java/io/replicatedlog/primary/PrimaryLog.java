@@ -7,6 +7,7 @@ import io.replicatedlog.idempotency.UsedKeys;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
@@ -356,7 +357,7 @@ public final class PrimaryLog {
         OptionalLong previousEpoch = from == 0 ? OptionalLong.of(0) : log.epochAt(from - 1);
         Records records =
                 call.maxEntries() == 0 ? Records.empty(from) : log.read(from, call.maxEntries(), call.maxBytes());
-        UUID node = identity.load().node();
+        Identity own = identity.load();
 
         synchronized (this) {
             if (epoch != current || previousEpoch.isEmpty()) {
@@ -377,11 +378,12 @@ public final class PrimaryLog {
                     logStart,
                     acknowledged(epoch),
                     confirmedRefill,
-                    node,
+                    own.node(),
                     settings.url(),
                     knowsMembers ? Optional.empty() : Optional.of(epoch.members()),
                     RecordFormat.VERSION,
-                    records);
+                    records,
+                    own.lineage());
         }
     }
 
@@ -842,7 +844,7 @@ public final class PrimaryLog {
             ElectionResult next = new ElectionResult(new Epoch(logId, epoch), list.inEpoch(epoch), 0, false);
             log.clear();
             pending.startOver();
-            identity.update(before -> started(before, next));
+            identity.update(before -> started(before.descending(Lineage.NONE), next));
             start(next, log.incarnation(), 0);
             establish();
             return next.currentEpoch();

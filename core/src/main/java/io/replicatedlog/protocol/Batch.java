@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Holdings;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.RecordFormat;
@@ -22,7 +23,7 @@ import java.util.UUID;
  * preceding entry, and records. Big-endian:
  *
  * <pre>
- *  0  int32   magic "RLB7"; "RLB8" or "RLB9" if the log uses records of version 2 or 3
+ *  0  int32   magic "RLB7"; "RLB8" or "RLB9" if the log uses records of version 2 or 3; "RLB:" for version 3 and ancestors
  *  4  int64   log id, upper half
  * 12  int64   log id, lower half
  * 20  int64   epoch of the primary
@@ -38,8 +39,8 @@ import java.util.UUID;
  * 100 uint8   number of nodes with an acknowledged offset in this epoch
  * 101 uint16  length of the primary's URL
  * 103 int32   length of the members as text; 0 if they are left out
- * 107 bytes   the id and acknowledged offset of each such node (3 int64), the URL, the members, then records
- *             to the end, in the format of {@link io.replicatedlog.log.RecordFormat}
+ * 107 bytes   the id and acknowledged offset of each such node (3 int64), the URL, the members, the
+ *             {@linkplain Lineage#writeTo lineage} if there are ancestors, then records to the end, in the format of {@link io.replicatedlog.log.RecordFormat}
  * </pre>
  *
  * @param currentEpoch the epoch of the primary
@@ -57,6 +58,7 @@ import java.util.UUID;
  * @param members of the log; empty if the receiver already has them
  * @param recordVersion the version of records that the log uses
  * @param records may be empty: the batch is then a heartbeat, or a request for the secondary's position
+ * @param lineage of the log. Every batch has it, so that no node knows the id of a log without its ancestors
  */
 public record Batch(
         Epoch currentEpoch,
@@ -71,7 +73,40 @@ public record Batch(
         URI primary,
         Optional<Members> members,
         int recordVersion,
-        Records records) {
+        Records records,
+        Lineage lineage) {
+
+    /** Creates a batch of a log without ancestors. */
+    public Batch(
+            Epoch currentEpoch,
+            long previousEpoch,
+            long committed,
+            long start,
+            long end,
+            long logStart,
+            Map<UUID, Long> acknowledged,
+            long confirmed,
+            UUID node,
+            URI primary,
+            Optional<Members> members,
+            int recordVersion,
+            Records records) {
+        this(
+                currentEpoch,
+                previousEpoch,
+                committed,
+                start,
+                end,
+                logStart,
+                acknowledged,
+                confirmed,
+                node,
+                primary,
+                members,
+                recordVersion,
+                records,
+                Lineage.NONE);
+    }
 
     /** The media type of the binary form. */
     public static final String MEDIA_TYPE = "application/vnd.replicated-log.batch";
@@ -80,6 +115,7 @@ public record Batch(
     public static final String RECORDS_MEDIA_TYPE = "application/vnd.replicated-log.records";
 
     private static final int MAGIC = 0x524C4237;
+    private static final int MAGIC_WITH_LINEAGE = MAGIC + 3;
     private static final int FIXED_BYTES = 107;
     private static final int NODE_BYTES = 24;
 
@@ -107,7 +143,8 @@ public record Batch(
                 primary,
                 members,
                 recordVersion,
-                Records.empty(records.first()));
+                Records.empty(records.first()),
+                lineage);
     }
 
     /** The binary form. */
@@ -115,8 +152,8 @@ public record Batch(
         byte[] url = primary.toString().getBytes(UTF_8);
         byte[] list = members.map(Members::text).orElse("").getBytes(UTF_8);
         int size = FIXED_BYTES + acknowledged.size() * NODE_BYTES + url.length + list.length + records.sizeInBytes();
-        ByteBuffer out = ByteBuffer.allocate(size)
-                .putInt(MAGIC + recordVersion - 1)
+        ByteBuffer out = ByteBuffer.allocate(lineage.isEmpty() ? size : size + lineage.sizeInBytes())
+                .putInt(lineage.isEmpty() ? MAGIC + recordVersion - 1 : MAGIC_WITH_LINEAGE)
                 .putLong(currentEpoch.logId().getMostSignificantBits())
                 .putLong(currentEpoch.logId().getLeastSignificantBits())
                 .putLong(currentEpoch.number())
@@ -135,7 +172,10 @@ public record Batch(
         acknowledged.forEach((holder, offset) -> out.putLong(holder.getMostSignificantBits())
                 .putLong(holder.getLeastSignificantBits())
                 .putLong(offset));
-        return out.put(url).put(list).put(records.bytes()).array();
+        out.put(url).put(list);
+        return (lineage.isEmpty() ? out : lineage.writeTo(out))
+                .put(records.bytes())
+                .array();
     }
 
     /**
@@ -146,9 +186,11 @@ public record Batch(
     public static Batch decode(byte[] bytes) throws CorruptRecordException {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes);
-            int recordVersion = in.getInt() - MAGIC + 1;
+            int magic = in.getInt();
+            int recordVersion = magic == MAGIC_WITH_LINEAGE ? RecordFormat.VERSION : magic - MAGIC + 1;
             if (recordVersion < 1 || recordVersion > RecordFormat.VERSION) {
-                throw new CorruptRecordException("not a batch: it does not start with \"RLB7\", \"RLB8\" or \"RLB9\"");
+                throw new CorruptRecordException(
+                        "not a batch: it does not start with \"RLB7\", \"RLB8\", \"RLB9\" or \"RLB:\"");
             }
             Epoch currentEpoch = new Epoch(new UUID(in.getLong(), in.getLong()), in.getLong());
             long previousEpoch = in.getLong();
@@ -171,6 +213,7 @@ public record Batch(
             }
             byte[] list = new byte[listLength];
             in.get(url).get(list);
+            Lineage lineage = magic == MAGIC_WITH_LINEAGE ? Lineage.readFrom(in) : Lineage.NONE;
             boolean isNegative = (previousEpoch | committed | start | end | logStart | first) < 0
                     || holders > 0 && Collections.min(acknowledged.values()) < 0;
             if (currentEpoch.number() < 1 || isNegative || start > end) {
@@ -211,11 +254,12 @@ public record Batch(
                     primary,
                     members,
                     recordVersion,
-                    records);
+                    records,
+                    lineage);
         } catch (BufferUnderflowException e) {
             throw new CorruptRecordException("truncated batch: " + bytes.length + " bytes");
         } catch (IllegalArgumentException e) {
-            throw new CorruptRecordException("invalid primary URL or members in batch");
+            throw new CorruptRecordException("invalid primary URL, members or lineage in batch");
         }
     }
 }

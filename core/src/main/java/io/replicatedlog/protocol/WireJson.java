@@ -2,6 +2,7 @@ package io.replicatedlog.protocol;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Holdings;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
@@ -68,6 +69,9 @@ public final class WireJson {
                 .add("promised", position.votedEpoch());
         position.currentEpoch().ifPresent(currentEpoch -> add(json, currentEpoch));
         position.known().ifPresent(known -> json.add("known", write(known)));
+        if (!position.lineage().isEmpty()) {
+            json.add("forks", position.lineage().toString());
+        }
         return json.add("matched", position.matched())
                 .add("end", position.end())
                 .add("lastEpoch", position.lastEpoch())
@@ -86,7 +90,8 @@ public final class WireJson {
                 number(json, "lastEpoch"),
                 number(json, "committed"),
                 json.getBoolean("complete", false),
-                known(json));
+                known(json),
+                Lineage.parse(json.getString("forks", "")));
     }
 
     private static Optional<Holdings> known(JsonObject json) {

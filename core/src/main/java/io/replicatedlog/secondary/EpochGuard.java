@@ -3,6 +3,7 @@ package io.replicatedlog.secondary;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
@@ -41,8 +42,15 @@ final class EpochGuard {
      * @param url empty if not given
      * @param members as known by the node; empty if not given
      * @param startsEmpty whether the epoch is known to have started without entries
+     * @param lineage of its log; empty if not given
      */
-    record Caller(Epoch epoch, Optional<UUID> node, Optional<URI> url, Optional<Members> members, boolean startsEmpty) {
+    record Caller(
+            Epoch epoch,
+            Optional<UUID> node,
+            Optional<URI> url,
+            Optional<Members> members,
+            boolean startsEmpty,
+            Optional<Lineage> lineage) {
 
         static Caller of(Batch batch) {
             return new Caller(
@@ -50,12 +58,13 @@ final class EpochGuard {
                     Optional.of(batch.node()),
                     Optional.of(batch.primary()),
                     batch.members(),
-                    batch.start() == 0);
+                    batch.start() == 0,
+                    Optional.of(batch.lineage()));
         }
 
         /** A caller that has sent only its epoch. */
         static Caller of(Epoch epoch) {
-            return new Caller(epoch, Optional.empty(), Optional.empty(), Optional.empty(), false);
+            return new Caller(epoch, Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty());
         }
     }
 
@@ -187,6 +196,7 @@ final class EpochGuard {
             store.update(identity -> {
                 check(identity, caller, end);
                 Identity next = identity.following(caller.epoch(), caller.node(), caller.url(), caller.members());
+                next = caller.lineage().map(next::descending).orElse(next);
                 // In the same write: after a crash in between, this node would wait for restored entries that do not
                 // exist.
                 return caller.startsEmpty() && end == 0 ? next.matchedEpoch() : next;

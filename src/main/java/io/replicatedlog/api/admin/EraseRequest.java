@@ -16,6 +16,8 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
+import io.replicatedlog.identity.Lineage;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.streams.IndexBehindException;
 import io.replicatedlog.syntax.Erasure;
 import io.replicatedlog.syntax.StreamName;
@@ -73,7 +75,7 @@ final class EraseRequest {
      * @return an {@link ErasureDocument}, or the {@link PreviewDocument} of a dry run
      */
     CompletionStage<Record> carryOut(ReplicatedLogNode node) {
-        logId.ifPresent(node.erasures()::requireLog);
+        logId.ifPresent(id -> requireLog(id, node));
         Checked erasure = selection.apply(node.erasures());
         if (Boolean.parseBoolean(members.get(DRY_RUN))) {
             return CompletableFuture.completedStage(count(erasure, DRY_RUN_COUNT_MS));
@@ -87,6 +89,19 @@ final class EraseRequest {
                         done.erasure().before(),
                         node.storage().keptFiles(),
                         erased));
+    }
+
+    /** Offsets below a fork mean the same entries in a restored log. */
+    private void requireLog(UUID expected, ReplicatedLogNode node) {
+        if (members.containsKey(OFFSET) || members.containsKey(BEFORE)) {
+            long end = members.containsKey(OFFSET)
+                    ? Long.parseLong(members.get(OFFSET)) + 1
+                    : Long.parseLong(members.get(BEFORE));
+            new Place(Lineage.NONE, expected, end)
+                    .requireIn(node.storage().identity().load());
+        } else {
+            node.erasures().requireLog(expected);
+        }
     }
 
     private static PreviewDocument count(Checked erasure, long limitMs) {

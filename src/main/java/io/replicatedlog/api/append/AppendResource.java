@@ -12,6 +12,7 @@ import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -57,6 +58,7 @@ public class AppendResource {
             IDEMPOTENCY_SINCE,
             LogIds.HEADER,
             LastEntry.HEADER,
+            Place.HEADER,
             TRACE,
             "tracestate");
 
@@ -92,7 +94,14 @@ public class AppendResource {
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
-            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, LastEntry.HEADER, HttpHeaders.IF_MATCH})
+            headers = {
+                IDEMPOTENCY_KEY,
+                IDEMPOTENCY_SINCE,
+                LogIds.HEADER,
+                LastEntry.HEADER,
+                Place.HEADER,
+                HttpHeaders.IF_MATCH
+            })
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(@Context HttpServletRequest http, InputStream body) throws IOException {
         return decodeAndSubmit("", OptionalLong.empty(), http, body);

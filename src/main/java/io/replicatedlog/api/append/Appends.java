@@ -16,6 +16,7 @@ import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.primary.Admission;
@@ -25,6 +26,8 @@ import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.UnconfirmedRefusalException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.reading.Place;
+import io.replicatedlog.reading.WrongLogException;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
@@ -40,9 +43,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** The one way of all appends, from every route, at the primary and at a secondary. Thread-safe. */
 @ApplicationScoped
@@ -211,17 +216,22 @@ public class Appends {
                     "The primary comes back from a pause, and may have a successor; try again in a moment");
         }
 
+        Identity own = node.storage().identity().load();
+        Optional<Place> foreign = sender.place().filter(place -> !place.isIn(own));
+        if (foreign.isPresent()) {
+            return new Admission.Written<>(refuse(() -> node.witnesses().await(foreign.get())), false);
+        }
         Optional<LastEntry> lost =
                 sender.lastEntry().filter(last -> !node.witnesses().has(last));
         if (lost.isPresent()) {
-            return new Admission.Written<>(refuseAfter(lost.get()), false);
+            return new Admission.Written<>(refuse(() -> node.witnesses().await(lost.get())), false);
         }
 
         // Write the entries, on this thread. A failure concerns only its own append.
         AppendIntake.Appender appender = node.intake().begin(startMs);
         List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
         for (Item item : items) {
-            results.add(Failure.staged(() -> write(item, sender, nodes, appender))
+            results.add(Failure.staged(() -> write(continued(item, sender, own), sender, nodes, appender))
                     .exceptionally(failure -> failed(failure, sender.permit().rights()))
                     .toCompletableFuture());
         }
@@ -240,10 +250,26 @@ public class Appends {
         return new Admission.Written<>(result, isStored);
     }
 
-    /** The true primary has every committed entry, unless the log has lost it. */
-    private CompletionStage<AppendResult> refuseAfter(LastEntry lost) {
-        return Failure.staged(() -> node.witnesses().await(lost)).handle((found, failure) -> {
-            throw Failure.unwrap(failure) instanceof OtherLogException other ? other : unconfirmed();
+    /** An append for the log of the sender's place is meant for the log that continues that place. */
+    private static Item continued(Item item, Sender sender, Identity own) {
+        if (item.isRefused() || sender.place().isEmpty()) {
+            return item;
+        }
+        AppendCondition condition = item.request().condition();
+        UUID placed = sender.place().get().logId();
+        return condition.logId().orElse(placed).equals(placed)
+                ? new Item(item.request().with(condition.in(own.currentEpoch().map(Epoch::logId))), null)
+                : item;
+    }
+
+    /** The true primary continues the history of every client, unless the log has lost entries. */
+    private CompletionStage<AppendResult> refuse(Supplier<CompletionStage<Void>> comparison) {
+        return Failure.staged(comparison).handle((found, failure) -> {
+            throw switch (Failure.unwrap(failure)) {
+                case OtherLogException other -> other;
+                case WrongLogException wrong -> wrong;
+                case null, default -> unconfirmed();
+            };
         });
     }
 

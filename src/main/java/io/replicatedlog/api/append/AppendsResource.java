@@ -12,6 +12,7 @@ import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.runtime.HeapBudget;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
@@ -61,7 +62,7 @@ public class AppendsResource {
 
     @POST
     @Consumes(JsonBody.ND_JSON)
-    @Reads(headers = LastEntry.HEADER)
+    @Reads(headers = {LastEntry.HEADER, Place.HEADER})
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
@@ -77,7 +78,7 @@ public class AppendsResource {
 
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
-    @Reads(headers = LastEntry.HEADER)
+    @Reads(headers = {LastEntry.HEADER, Place.HEADER})
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> appendArray(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {

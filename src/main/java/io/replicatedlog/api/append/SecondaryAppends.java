@@ -58,6 +58,7 @@ class SecondaryAppends {
         ForwardedRequest alone = submission.forPrimary().get();
         boolean mayShare = !submission.hasIndependentAppends()
                 && submission.sender().lastEntry().isEmpty()
+                && submission.sender().place().isEmpty()
                 && alone.body().length <= MAX_SHARED_BYTES
                 && !alone.headers().containsKey(AppendResource.TRACE);
         Optional<SharedAppend> shared = mayShare ? shared(submission) : Optional.empty();

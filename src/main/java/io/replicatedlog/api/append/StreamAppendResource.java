@@ -11,6 +11,7 @@ import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.reading.Place;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -48,6 +49,7 @@ public class StreamAppendResource {
                 IDEMPOTENCY_SINCE,
                 LogIds.HEADER,
                 LastEntry.HEADER,
+                Place.HEADER,
                 HttpHeaders.IF_MATCH,
                 HttpHeaders.IF_NONE_MATCH
             })

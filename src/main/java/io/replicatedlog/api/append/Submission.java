@@ -6,11 +6,13 @@ import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.LastEntries;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.primary.Admission;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -55,6 +57,7 @@ public record Submission(
      * @param credentials the headers with the token. The primary checks the token again, and trusts no other node's word
      * @param isForwarded whether another node has forwarded the request; then this node does not
      * @param lastEntry the entry that the log must have; empty for any history
+     * @param place the place that the log must continue; empty for any
      */
     public record Sender(
             Client connection,
@@ -62,7 +65,8 @@ public record Submission(
             Map<String, List<String>> credentials,
             SpanContext trace,
             boolean isForwarded,
-            Optional<LastEntry> lastEntry) {
+            Optional<LastEntry> lastEntry,
+            Optional<Place> place) {
 
         /** Must be called on the request's own thread. */
         public static Sender of(HttpHeaders headers, HttpServletRequest http, ClientAccess access) {
@@ -72,7 +76,8 @@ public record Submission(
                     Forwarder.passedOn(headers, Forwarder.CREDENTIALS),
                     Tracing.current(),
                     headers.getHeaderString(Forwarder.FORWARDED) != null,
-                    LastEntries.of(http));
+                    LastEntries.of(http),
+                    LogIds.place(headers.getHeaderString(Place.HEADER)));
         }
     }
 
@@ -116,6 +121,7 @@ public record Submission(
         return new Submission(sender, List.of(new Item(request, null)), false, true, () -> {
             Map<String, List<String>> headers = new HashMap<>(sender.credentials());
             sender.lastEntry().ifPresent(last -> headers.put(LastEntry.HEADER, List.of(last.toString())));
+            sender.place().ifPresent(place -> headers.put(Place.HEADER, List.of(place.toString())));
             headers.put(HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON));
             headers.put(
                     AppendResource.IDEMPOTENCY_KEY,

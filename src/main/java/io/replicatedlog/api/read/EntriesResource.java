@@ -162,7 +162,7 @@ public class EntriesResource {
         ReadParameters given = ReadParameters.of(uri);
         given.refuseLinearizable();
         EntrySource log = given.shown(source(given, prefix));
-        streams.open(request, log, given.firstEvent(log, lastEventId, reconnected), given);
+        streams.open(request, log, EventId.of(lastEventId, reconnected), given);
     }
 
     /** The whole log, or the entries that a prefix and a filter select. */

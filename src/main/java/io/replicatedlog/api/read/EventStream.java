@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
@@ -32,7 +33,7 @@ final class EventStream implements Runnable {
     private static final int RETRY_MS = 1_000;
 
     private final Cursor cursor;
-    private final boolean asJson;
+    private final Supplier<ReadFormat.Events> texts;
     private final Node node;
     private final Clock clock;
     private final long startMs;
@@ -63,13 +64,13 @@ final class EventStream implements Runnable {
     record Client(OutputStream out, Runnable whenSent) {}
 
     /**
-     * @param asJson as for {@link EntryJson#write}
+     * @param texts supplies an empty collection for each write
      * @param untilMs the end of the stream, on the clock
      * @param whenOver runs once, when the stream ends
      */
     EventStream(
             Cursor cursor,
-            boolean asJson,
+            Supplier<ReadFormat.Events> texts,
             Node node,
             Clock clock,
             long untilMs,
@@ -77,7 +78,7 @@ final class EventStream implements Runnable {
             Executor executor,
             Runnable whenOver) {
         this.cursor = cursor;
-        this.asJson = asJson;
+        this.texts = texts;
         this.node = node;
         this.clock = clock;
         this.startMs = clock.nowMs();
@@ -91,17 +92,18 @@ final class EventStream implements Runnable {
     @Override
     public void run() {
         run(() -> {
-            send("retry: " + RETRY_MS + "\n" + ReadFormat.Events.idle(cursor));
+            send("retry: " + RETRY_MS + "\n" + texts.get().idle(cursor));
             return sendAll();
         });
     }
 
-    /** Ends the stream instead of starting it. A client of another history learns that none of its entries is sure to be left. */
+    /** Ends the stream instead of starting it. A client of another history learns where the log has left that history, and
+     * reconnects from there. */
     void refuse(Throwable cause) {
         run(() -> {
-            if (cause instanceof OtherLogException) {
-                ReadFormat.Events cut = new ReadFormat.Events(asJson);
-                cut.cut(0);
+            if (cause instanceof OtherLogException other) {
+                ReadFormat.Events cut = texts.get();
+                cut.cut(other.lost().map(OtherLogException.Lost::from).orElse(0L));
                 send(cut);
             }
             return false;
@@ -115,7 +117,7 @@ final class EventStream implements Runnable {
      */
     private boolean sendAll() throws IOException {
         while (!node.mustEnd().getAsBoolean() && clock.nowMs() < untilMs) {
-            ReadFormat.Events events = new ReadFormat.Events(asJson);
+            ReadFormat.Events events = texts.get();
             if (cursor.advance(events)) {
                 if (cursor.isOfAnotherHistory()) {
                     return false; // the next connection finds out why
@@ -124,7 +126,7 @@ final class EventStream implements Runnable {
                 continue;
             }
             if (clock.nowMs() - sentMs >= HEARTBEAT_MS) {
-                send(ReadFormat.Events.idle(cursor));
+                send(texts.get().idle(cursor));
             }
             long nowMs = clock.nowMs();
             long wakeMs = Math.min(sentMs + HEARTBEAT_MS, untilMs);

@@ -4,11 +4,13 @@ import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LastEntries;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.http.OpenAnswer;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.reading.SharedSource;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.threads.NodeThreads;
@@ -21,6 +23,7 @@ import jakarta.ws.rs.core.MediaType;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Opens event streams. Thread-safe. */
 @ApplicationScoped
@@ -51,10 +54,12 @@ class EventStreams {
      * Sends the entries of a source until the client's token expires or is revoked.
      *
      * @param suspended completed when the stream ends
-     * @param from as for {@link io.replicatedlog.reading.LogReads#follow}
+     * @param resumed the client's last event; empty for none
      * @throws io.replicatedlog.reading.TooManyReadersException if the limit of open streams is reached
      */
-    void open(HttpServletRequest suspended, EntrySource source, long from, ReadParameters given) throws IOException {
+    void open(HttpServletRequest suspended, EntrySource source, Optional<EventId> resumed, ReadParameters given)
+            throws IOException {
+        long from = given.firstEvent(source, resumed);
         Permit permit = access.permit(suspended);
         long forMs = permit.leftMs();
         boolean asJson = given.asJson();
@@ -62,9 +67,12 @@ class EventStreams {
         limited.share().begin(true);
         Cursor cursor = node.logReads()
                 .follow(limited, given.times().from(node.storage().log(), from, source.end()));
-        Optional<LastEntry> last = LastEntries.of(suspended);
+        Optional<LastEntry> last = LastEntries.of(suspended).or(() -> resumed.flatMap(EventId::last));
         last.ifPresent(cursor::continueAfter);
-        CompletionStage<Void> continues = answers.awaitHistory(last);
+        CompletionStage<Void> continues =
+                answers.awaitPlace(resumed.flatMap(EventId::place)).thenCompose(same -> answers.awaitHistory(last));
+        boolean namesItsLog = Stream.of(LogIds.HEADER, Place.HEADER, LastEntry.HEADER)
+                .anyMatch(name -> suspended.getHeader(name) != null);
         Runnable unsubscribe = subscriptions.subscribe();
         boolean isOpen = false;
         try {
@@ -76,7 +84,7 @@ class EventStreams {
             };
             EventStream stream = new EventStream(
                     cursor,
-                    asJson,
+                    () -> new ReadFormat.Events(asJson, namesItsLog ? EventId.Format.PLAIN : ids()),
                     new EventStream.Node(
                             () -> node.readers().isClosed()
                                     || permit.isRevoked()
@@ -96,5 +104,18 @@ class EventStreams {
                 unsubscribe.run();
             }
         }
+    }
+
+    /** For a client that resumes with nothing but an id. */
+    private EventId.Format ids() {
+        return node.storage()
+                .identity()
+                .load()
+                .currentEpoch()
+                .map(epoch -> EventId.Format.of(
+                        epoch.logId(),
+                        node.storage().log(),
+                        node.storage().committed().get()))
+                .orElse(EventId.Format.PLAIN);
     }
 }

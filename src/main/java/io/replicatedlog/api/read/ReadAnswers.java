@@ -18,6 +18,7 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.NewestFirst;
+import io.replicatedlog.reading.Place;
 import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.SharedSource;
 import io.replicatedlog.reading.TimeRange;
@@ -138,6 +139,12 @@ class ReadAnswers {
     CompletionStage<Void> awaitHistory(Optional<LastEntry> last) {
         return last.filter(named -> !node.witnesses().has(named))
                 .map(lacking -> shutdown.unlessStopped(node.witnesses().await(lacking)))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    /** Completes when this node's log continues the place that a client names. */
+    CompletionStage<Void> awaitPlace(Optional<Place> place) {
+        return place.map(named -> shutdown.unlessStopped(node.witnesses().await(named)))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

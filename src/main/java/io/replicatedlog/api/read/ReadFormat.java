@@ -158,11 +158,11 @@ enum ReadFormat {
         void writeTo(TextOutput out) throws IOException;
     }
 
-    /** Collects server-sent events. The id of each one is the offset before the client's next entry. */
-    record Events(List<Text> texts, boolean asJson) implements Cursor.Events, Text {
+    /** Collects server-sent events. The {@link EventId} of each one has the offset before the client's next entry. */
+    record Events(List<Text> texts, boolean asJson, EventId.Format ids) implements Cursor.Events, Text {
 
-        Events(boolean asJson) {
-            this(new ArrayList<>(), asJson);
+        Events(boolean asJson, EventId.Format ids) {
+            this(new ArrayList<>(), asJson, ids);
         }
 
         @Override
@@ -176,10 +176,10 @@ enum ReadFormat {
          * A text without an entry, which shows that the connection works. Its event gives the client an id to resume
          * from, and has data, because some libraries drop an id without data. The Java client reads the line before it.
          */
-        static String idle(Cursor cursor) {
+        String idle(Cursor cursor) {
             long next = cursor.next();
             String line = cursor.source().hasGaps()
-                    ? "id: " + (next - 1)
+                    ? "id: " + ids.of(next - 1)
                     : ": end " + cursor.source().end();
             return line + "\n\n"
                     + event(
@@ -194,7 +194,7 @@ enum ReadFormat {
         @Override
         public void entry(Entry entry) {
             texts.add(out -> {
-                EntryJson.write(entry, asJson, out.append(head("entry", entry.offset())));
+                EntryJson.write(entry, asJson, out.append(head("entry", ids.of(entry.offset(), entry.epoch()))));
                 out.append(END_OF_EVENT);
             });
         }
@@ -215,11 +215,11 @@ enum ReadFormat {
         }
 
         /** One event, whose data must be on one line. */
-        private static String event(String name, long id, String data) {
-            return head(name, id) + data + END_OF_EVENT;
+        private String event(String name, long offset, String data) {
+            return head(name, ids.of(offset)) + data + END_OF_EVENT;
         }
 
-        private static String head(String name, long id) {
+        private static String head(String name, String id) {
             return "event: " + name + "\nid: " + id + "\ndata: ";
         }
     }

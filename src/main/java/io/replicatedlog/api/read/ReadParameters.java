@@ -207,18 +207,9 @@ record ReadParameters(Map<String, List<String>> query) {
                 Query.number(LIMIT_BYTES, one(LIMIT_BYTES), ReadRequest.PAGE_BYTES, 1, ReadRequest.PAGE_BYTES));
     }
 
-    /**
-     * Where events start: after the last one that the client received, or at {@code from} for a new client. The event
-     * of a truncation to offset 0 has the id -1.
-     *
-     * @param parameter counts without the header, which replacements of EventSource cannot send
-     */
-    long firstEvent(EntrySource source, String header, String parameter) {
-        String id = header == null ? parameter : header;
-        if (id == null) {
-            return from(source, one(FROM));
-        }
-        return id.equals("-1") ? 0 : 1 + Query.number(LAST_EVENT_ID, id, 0, 0, Query.MAX_OFFSET);
+    /** The offset at which an event stream starts: after the client's last event, or else at {@code from}. */
+    long firstEvent(EntrySource source, Optional<EventId> last) {
+        return last.map(id -> id.offset() + 1).orElseGet(() -> from(source, one(FROM)));
     }
 
     private static long from(EntrySource source, String from) {

@@ -186,7 +186,7 @@ public class StreamsResource {
         ReadParameters given = ReadParameters.of(uri);
         EntrySource stream = given.shown(stream(name, given));
         given.refuseLinearizable();
-        events.open(request, stream, given.firstEvent(stream, lastEventId, reconnected), given);
+        events.open(request, stream, EventId.of(lastEventId, reconnected), given);
     }
 
     private EntrySource stream(String name, ReadParameters given) {

@@ -538,7 +538,14 @@ class AppendPathsTest {
         byte[] body = new byte
                 [(int) (cluster.primary.beans.get(ClientHeap.class).budget().bytes() / 4 * 3 / 100 / 2)];
         Submission submission = new Submission(
-                new Submission.Sender(null, Permit.OPEN, Map.of(), SpanContext.getInvalid(), false, Optional.empty()),
+                new Submission.Sender(
+                        null,
+                        Permit.OPEN,
+                        Map.of(),
+                        SpanContext.getInvalid(),
+                        false,
+                        Optional.empty(),
+                        Optional.empty()),
                 AppendLine.readAll(request("appends", PLAIN, "").body(), cluster.primary.config),
                 false,
                 () -> new ForwardedRequest("/", Map.of(), body));

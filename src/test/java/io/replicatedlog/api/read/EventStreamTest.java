@@ -169,7 +169,7 @@ class EventStreamTest {
         EventStream.Node state = new EventStream.Node(readers::isClosed, () -> isLed, () -> lastContactMs);
         new EventStream(
                         cursor,
-                        false,
+                        () -> new ReadFormat.Events(false, EventId.Format.PLAIN),
                         state,
                         clock,
                         untilMs,

@@ -52,7 +52,7 @@ public final class RevertedDirectory {
      * @return the end of the entries
      */
     public long beginNewLog(UUID fresh) throws IOException {
-        try (SegmentedLog log = new SegmentedLog(disk, Restore.LIMITS, left -> {}, true)) {
+        try (SegmentedLog log = new SegmentedLog(disk, NewDirectory.LIMITS, left -> {}, true)) {
             log.verify(bytes -> {});
             if (log.failure().isPresent()) {
                 throw new IOException(

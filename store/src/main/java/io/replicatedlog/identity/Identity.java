@@ -1,6 +1,7 @@
 package io.replicatedlog.identity;
 
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.RecordFormat;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  *     its storage
  * @param members of that log; empty until a primary has sent them
  * @param recordVersion the version of records that this storage may have; never falls
+ * @param lineage of that log; after a restore, of the log that this node will start
  */
 public record Identity(
         UUID node,
@@ -33,7 +35,22 @@ public record Identity(
         long matched,
         boolean isComplete,
         Optional<Members> members,
-        int recordVersion) {
+        int recordVersion,
+        Lineage lineage) {
+
+    /** Creates an identity whose log has no ancestors. */
+    public Identity(
+            UUID node,
+            Optional<Vote> vote,
+            Optional<Epoch> currentEpoch,
+            Optional<URI> primary,
+            long committed,
+            long matched,
+            boolean isComplete,
+            Optional<Members> members,
+            int recordVersion) {
+        this(node, vote, currentEpoch, primary, committed, matched, isComplete, members, recordVersion, Lineage.NONE);
+    }
 
     /** The identity of a new storage. */
     public static Identity create(UUID node) {
@@ -105,23 +122,34 @@ public record Identity(
                 matched,
                 isComplete,
                 members,
-                recordVersion);
+                recordVersion,
+                lineage);
     }
 
     /** Marks that the log may lack acknowledged entries. */
     public Identity incomplete() {
-        return new Identity(node, vote, currentEpoch, primary, committed, matched, false, members, recordVersion);
+        return new Identity(
+                node, vote, currentEpoch, primary, committed, matched, false, members, recordVersion, lineage);
     }
 
     /** Marks that the log holds all acknowledged entries again. */
     public Identity complete() {
-        return new Identity(node, vote, currentEpoch, primary, committed, matched, true, members, recordVersion);
+        return new Identity(
+                node, vote, currentEpoch, primary, committed, matched, true, members, recordVersion, lineage);
     }
 
     /** Raises the version of records; a lower one changes nothing. */
     public Identity withRecords(int version) {
         int highest = Math.max(recordVersion, version);
-        return new Identity(node, vote, currentEpoch, primary, committed, matched, isComplete, members, highest);
+        return new Identity(
+                node, vote, currentEpoch, primary, committed, matched, isComplete, members, highest, lineage);
+    }
+
+    /** Sets the ancestors of the log. The file of an identity with ancestors stands for the newest version of records. */
+    public Identity descending(Lineage ancestors) {
+        int version = ancestors.isEmpty() ? recordVersion : RecordFormat.VERSION;
+        return new Identity(
+                node, vote, currentEpoch, primary, committed, matched, isComplete, members, version, ancestors);
     }
 
     /** Raises the committed offset; a lower one changes nothing. */
@@ -135,7 +163,8 @@ public record Identity(
                 matched,
                 isComplete,
                 members,
-                recordVersion);
+                recordVersion,
+                lineage);
     }
 
     /**
@@ -144,7 +173,8 @@ public record Identity(
      */
     public Identity matchedEpoch() {
         long epoch = currentEpoch.orElseThrow().number();
-        return new Identity(node, vote, currentEpoch, primary, committed, epoch, isComplete, members, recordVersion);
+        return new Identity(
+                node, vote, currentEpoch, primary, committed, epoch, isComplete, members, recordVersion, lineage);
     }
 
     /**
@@ -169,19 +199,30 @@ public record Identity(
                 isSameLog ? matched : 0,
                 isSameLog ? isComplete : known.filter(list -> list.lists(node)).isPresent(),
                 known,
-                recordVersion);
+                recordVersion,
+                isSameLog ? lineage : Lineage.NONE);
     }
 
     /** Replaces the members, after this node has changed them as the primary. */
     public Identity changed(Members next) {
         return new Identity(
-                node, vote, currentEpoch, primary, committed, matched, isComplete, Optional.of(next), recordVersion);
+                node,
+                vote,
+                currentEpoch,
+                primary,
+                committed,
+                matched,
+                isComplete,
+                Optional.of(next),
+                recordVersion,
+                lineage);
     }
 
     /** Starts this epoch with this node as the primary; the epoch is not established yet. */
     public Identity leading(Epoch next, URI url, Members list) {
-        return following(next, Optional.of(node), Optional.of(url), Optional.of(list))
+        Identity led = following(next, Optional.of(node), Optional.of(url), Optional.of(list))
                 .matchedEpoch();
+        return currentEpoch.isEmpty() ? led.descending(lineage) : led; // a restored log gets its id now
     }
 
     /** Follows this epoch with a log that was emptied on purpose. The node has acknowledged nothing in it yet. */
@@ -206,6 +247,6 @@ public record Identity(
         long end = log.durable();
         long known = Math.max(committed, log.start()); // only committed entries are trimmed
         return new LogPosition(
-                node, epoch(), currentEpoch, matched, end, log.epochBefore(end), known, isComplete, others);
+                node, epoch(), currentEpoch, matched, end, log.epochBefore(end), known, isComplete, others, lineage);
     }
 }

@@ -31,6 +31,9 @@ public final class IdentityFile implements IdentityStore {
     private static final List<String> HEADINGS_BY_RECORDS =
             List.of("replicated-log identity 5", "replicated-log identity 6", "replicated-log identity 7");
 
+    /** Version 7 with the line {@code forks}, which earlier releases would drop. */
+    private static final String HEADING_WITH_FORKS = "replicated-log identity 8";
+
     private final Disk disk;
     private final Optional<StorageException> undescribed = Optional.of(StorageException.undescribed());
     private volatile Identity identity;
@@ -156,7 +159,12 @@ public final class IdentityFile implements IdentityStore {
         components.put("matched", Long.toString(identity.matched()));
         components.put("complete", Boolean.toString(identity.isComplete()));
         identity.members().ifPresent(members -> components.put("members", members.text()));
-        return CheckedText.encode(HEADINGS_BY_RECORDS.get(identity.recordVersion() - 1) + "\n"
+        String heading = HEADINGS_BY_RECORDS.get(identity.recordVersion() - 1);
+        if (!identity.lineage().isEmpty()) {
+            heading = HEADING_WITH_FORKS;
+            components.put("forks", identity.lineage().toString());
+        }
+        return CheckedText.encode(heading + "\n"
                 + components.entrySet().stream()
                         .map(component -> component.getKey() + " " + component.getValue() + "\n")
                         .collect(joining()));
@@ -182,12 +190,16 @@ public final class IdentityFile implements IdentityStore {
                 Long.parseLong(components.get("matched")),
                 Boolean.parseBoolean(components.get("complete")),
                 Optional.ofNullable(components.get("members")).map(Members::parse),
-                recordVersion(lines));
+                recordVersion(lines),
+                Lineage.parse(components.getOrDefault("forks", "")));
     }
 
     /** 0 for an unknown heading. */
     private static int recordVersion(String lines) {
-        return 1 + HEADINGS_BY_RECORDS.indexOf(lines.lines().findFirst().orElse(""));
+        String heading = lines.lines().findFirst().orElse("");
+        return HEADING_WITH_FORKS.equals(heading)
+                ? HEADINGS_BY_RECORDS.size()
+                : 1 + HEADINGS_BY_RECORDS.indexOf(heading);
     }
 
     private static StorageException damaged(Disk disk, String what) {

@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param committed the highest offset below which the node knows everything to be committed
  * @param isComplete whether the node, by its own records, is sure to hold everything that it has ever acknowledged
  * @param known the acknowledged offsets that its primary has sent; empty if it sent none since the process started
+ * @param lineage of its log
  */
 public record LogPosition(
         UUID node,
@@ -27,7 +28,22 @@ public record LogPosition(
         long lastEpoch,
         long committed,
         boolean isComplete,
-        Optional<Holdings> known) {
+        Optional<Holdings> known,
+        Lineage lineage) {
+
+    /** Creates the position of a log without ancestors. */
+    public LogPosition(
+            UUID node,
+            long votedEpoch,
+            Optional<Epoch> currentEpoch,
+            long matched,
+            long end,
+            long lastEpoch,
+            long committed,
+            boolean isComplete,
+            Optional<Holdings> known) {
+        this(node, votedEpoch, currentEpoch, matched, end, lastEpoch, committed, isComplete, known, Lineage.NONE);
+    }
 
     /**
      * Orders logs by how up to date they are: by the last matched epoch, then by length. These are the last normal view

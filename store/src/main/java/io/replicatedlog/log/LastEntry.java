@@ -30,6 +30,24 @@ public record LastEntry(long offset, long epoch) {
                 : offset < start && epoch <= log.epochAt(start - 1).orElse(epoch);
     }
 
+    /**
+     * The offset of the first entry of this one's history that a log lacks: the end of this entry's epoch in that log. Empty if the log
+     * has no entry of the epoch, because the two histories may then part anywhere.
+     */
+    public Optional<Long> forkIn(Log log) {
+        long low = Math.max(0, log.start() - 1);
+        long high = Math.min(offset, log.end());
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (log.epochAt(middle).orElse(Long.MAX_VALUE) <= epoch) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return Optional.of(low).filter(end -> end > 0 && log.epochAt(end - 1).equals(OptionalLong.of(epoch)));
+    }
+
     @Override
     public String toString() {
         return offset < 0 ? "start" : offset + "@" + epoch;

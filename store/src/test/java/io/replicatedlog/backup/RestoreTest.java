@@ -94,7 +94,7 @@ class RestoreTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
                 .isEqualTo("rwx------");
         try (Disk disk = new DirectoryDisk(data);
-                SegmentedLog log = new SegmentedLog(disk, Restore.LIMITS)) {
+                SegmentedLog log = new SegmentedLog(disk, NewDirectory.LIMITS)) {
             Identity identity = IdentityFile.read(disk, false).orElseThrow();
             assertThat(identity)
                     .isEqualTo(Identity.restored(identity.node(), 9, 3).withRecords(RecordFormat.VERSION));
@@ -143,7 +143,7 @@ class RestoreTest {
         restore(Way.FILE);
 
         try (Disk disk = new DirectoryDisk(data);
-                SegmentedLog log = new SegmentedLog(disk, Restore.LIMITS)) {
+                SegmentedLog log = new SegmentedLog(disk, NewDirectory.LIMITS)) {
             assertThat(SampleRecords.messages(log)).endsWith("before", large);
         }
     }
@@ -333,7 +333,7 @@ class RestoreTest {
         restore(Way.FILE);
 
         try (Disk disk = new DirectoryDisk(data);
-                SegmentedLog log = new SegmentedLog(disk, Restore.LIMITS)) {
+                SegmentedLog log = new SegmentedLog(disk, NewDirectory.LIMITS)) {
             assertThat(List.of(log.start(), log.epochBefore(7), log.end())).containsExactly(7L, 4L, 7L);
         }
     }

@@ -32,7 +32,7 @@ class RevertedDirectoryTest {
 
     @BeforeEach
     void fill() throws IOException {
-        try (SegmentedLog log = new SegmentedLog(disk, Restore.LIMITS)) {
+        try (SegmentedLog log = new SegmentedLog(disk, NewDirectory.LIMITS)) {
             List.of("a", "b").forEach(message -> SampleRecords.append(log, 3, message));
             log.append(SampleRecords.records(
                     SampleRecords.together(2, 3, "half", "missing").subList(0, 1)));
@@ -71,7 +71,7 @@ class RevertedDirectoryTest {
         disk.crash(new Random(1));
         assertThat(identity()).isEqualTo(Identity.restored(FRESH, 2, 5));
         assertThat(disk.content(RevertedDirectory.EARLIER_IDENTITY)).isEqualTo(earlier);
-        try (SegmentedLog log = new SegmentedLog(disk, Restore.LIMITS)) {
+        try (SegmentedLog log = new SegmentedLog(disk, NewDirectory.LIMITS)) {
             assertThat(SampleRecords.messages(log)).containsExactly("a", "b");
             assertThat(log.isLossy()).isFalse();
         }

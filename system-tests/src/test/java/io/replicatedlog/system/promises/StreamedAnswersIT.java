@@ -87,6 +87,7 @@ class StreamedAnswersIT {
             "/api/v1/cluster/primary",
             "/api/v1/ready",
             "/api/v1/ages",
+            "/api/v1/history",
             "/api/v1/rules",
             "/api/v1/consumers",
             "/api/v1/consumers/{name}");

@@ -99,6 +99,7 @@ class RightsIT {
             GET /streams/consumer:billing       |                                                     | ARc
             HEAD /streams/salary-1              |                                                     | AR
             GET /backup                         |                                                     | AB
+            GET /history                        |                                                     | ARWBETrwce*
             GET /ages                           |                                                     | ABT
             POST /backup/result?failed=true     |                                                     | AB
             GET /ready                          |                                                     | ARWBETrwce*?

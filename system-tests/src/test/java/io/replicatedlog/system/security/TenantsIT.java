@@ -61,6 +61,7 @@ class TenantsIT {
             POST /trim | {'before':ACME_ENTRY,'dryRun':true} | 403
             GET /backup | | 403 admin
             GET /ages | | 403
+            GET /history | | 200
             POST /backup/result?before=0 | | 403
             GET /messages | | 403 admin
             HEAD /messages | | 403
