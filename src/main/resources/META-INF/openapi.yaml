@@ -1534,15 +1534,7 @@ paths:
                 required: [logId, forks]
                 properties:
                   logId: { type: string, format: uuid }
-                  forks:
-                    type: array
-                    description: The oldest ancestor first. The log has the entries of each one below its offset
-                    items:
-                      type: object
-                      required: [logId, offset]
-                      properties:
-                        logId: { type: string, format: uuid }
-                        offset: { type: integer, format: int64, minimum: 0 }
+                  forks: { $ref: "#/components/schemas/Forks" }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
@@ -2476,6 +2468,7 @@ components:
           type: string
           format: uuid
           description: Absent until the log is created
+        forks: { $ref: "#/components/schemas/Forks" }
         epoch:
           type: integer
           format: int64
@@ -2574,6 +2567,16 @@ components:
           items: { $ref: "#/components/schemas/SlowNode" }
           description: The members that stay far slower than the others, the primary included; absent for none
         caller: { $ref: "#/components/schemas/Caller" }
+
+    Forks:
+      type: array
+      description: The logs from which this one was restored, the oldest first. It has the entries of each one below its offset
+      items:
+        type: object
+        required: [logId, offset]
+        properties:
+          logId: { type: string, format: uuid }
+          offset: { type: integer, format: int64, minimum: 0 }
 
     LeadershipChange:
       type: object

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.CorruptRecordException;
@@ -61,6 +62,16 @@ class BatchTest {
     @Test
     void shouldDecodeWhatItEncoded() throws Exception {
         assertSame(Batch.decode(batch.encode()), batch);
+    }
+
+    @Test
+    void shouldDecodeTheLineageOfARestoredLog() throws Exception {
+        Lineage lineage = Lineage.NONE.forked(NODE, 2).forked(new UUID(3, 3), 4);
+        Batch sent = new Batch(
+                EPOCH, 1, 4, 5, 7, 2, Map.of(), 0, NODE, URL, Optional.of(MEMBERS), 3, batch.records(), lineage);
+
+        assertSame(Batch.decode(sent.encode()), sent);
+        assertThat(Batch.decode(sent.withoutRecords().encode()).lineage()).isEqualTo(lineage);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.Seeds;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Holdings;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
@@ -74,6 +75,14 @@ class WireJsonTest {
                         .isEqualTo(written);
             }
         }
+    }
+
+    @Test
+    void shouldReadTheLineageOfAPosition() {
+        LogPosition written = new LogPosition(
+                NODE, 5, Optional.of(EPOCH), 1, 4, 3, 2, true, Optional.empty(), Lineage.NONE.forked(NODE, 2));
+
+        assertThat(WireJson.position(WireJson.write(written))).isEqualTo(written);
     }
 
     @Test

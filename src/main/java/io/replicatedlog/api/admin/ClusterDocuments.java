@@ -1,5 +1,6 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.api.ForkDocument;
 import jakarta.json.bind.annotation.JsonbPropertyOrder;
 import java.net.URI;
 import java.util.List;
@@ -18,6 +19,7 @@ public final class ClusterDocuments {
         "mode",
         "readOnlyReason",
         "logId",
+        "forks",
         "epoch",
         "primary",
         "primarySince",
@@ -55,6 +57,7 @@ public final class ClusterDocuments {
             String mode,
             String readOnlyReason,
             String logId,
+            List<ForkDocument> forks,
             long epoch,
             URI primary,
             String primarySince,

@@ -2,6 +2,7 @@ package io.replicatedlog.api.admin;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Caller;
+import io.replicatedlog.api.ForkDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.BackupDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.CallerDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.ChangeDocument;
@@ -105,6 +106,7 @@ class ClusterState {
                 log.currentEpoch().or(() -> identity.load().currentEpoch());
         int nodes = log.memberCount();
         VisibleRules visible = rulesFor(caller);
+        List<ForkDocument> forks = ForkDocument.of(identity.load().lineage());
         return new PrimaryDocument(
                 Leadership.Role.PRIMARY.name(),
                 config.url(),
@@ -113,6 +115,7 @@ class ClusterState {
                 mode(),
                 readOnlyMode.reason().orElse(null),
                 currentEpoch.map(current -> current.logId().toString()).orElse(null),
+                forks.isEmpty() ? null : forks,
                 currentEpoch.map(Epoch::number).orElse(0L),
                 leading.map(ChangeDocument::primary).orElse(null),
                 leading.map(ChangeDocument::at).orElse(null),

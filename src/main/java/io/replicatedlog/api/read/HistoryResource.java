@@ -3,6 +3,7 @@ package io.replicatedlog.api.read;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ForkDocument;
 import io.replicatedlog.api.KnownLogs;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
@@ -43,10 +44,6 @@ public class HistoryResource {
     @JsonbPropertyOrder({"logId", "forks"})
     public record HistoryDocument(String logId, List<ForkDocument> forks) {}
 
-    /** The log has the entries of an ancestor below an offset. */
-    @JsonbPropertyOrder({"logId", "offset"})
-    public record ForkDocument(String logId, long offset) {}
-
     @GET
     @Reads(headers = KnownLogs.KNOWN)
     @LimitedRoles(Scope.NO_STREAM)
@@ -57,9 +54,7 @@ public class HistoryResource {
     private Response response() {
         Identity node = identity.load();
         String logId = node.currentEpoch().orElseThrow().logId().toString();
-        List<ForkDocument> forks = node.lineage().forks().stream()
-                .map(fork -> new ForkDocument(fork.logId().toString(), fork.offset()))
-                .toList();
+        List<ForkDocument> forks = ForkDocument.of(node.lineage());
         return Response.ok(new HistoryDocument(logId, forks), MediaType.APPLICATION_JSON_TYPE)
                 .header(LogIds.HEADER, logId)
                 .header(KnownLogs.FORKS, forks.isEmpty() ? null : node.lineage().toString())

@@ -15,6 +15,7 @@ import io.replicatedlog.http.ClientHeap;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import jakarta.json.JsonObject;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AppendPathsTest {
 
     private static final String OTHER_LOG = "00000000-0000-0001-0000-000000000017";
+    private static final UUID PARENT_LOG = new UUID(1, 0x16);
     private static final String PLAIN = "{'message':'m'}";
     private static final String OTLP = "{'resourceLogs':[{'scopeLogs':[{'logRecords':[{}]}]}]}";
 
@@ -75,6 +78,16 @@ class AppendPathsTest {
             append     | {'message':'m'}                                    | Idempotency-Since: 0              | invalid-condition
             append     | {'message':'m'}                                    | Log-Id: $LOG                      | stored
             append     | {'message':'m'}                                    | Log-Id: $OTHER                    | log-replaced
+            append     | {'message':'m'}                                    | Log-Place: $END/$LOG              | stored
+            append     | {'message':'m'}                                    | Log-Place: $END/$LOG,$END/$OTHER  | wrong-log
+            append     | {'message':'m'}                                    | Log-Place: 0/$OTHER               | log-replaced
+            append     | {'message':'m'}                                    | Log-Place: 5/$PARENT              | stored
+            append     | {'message':'m'}                                    | Log-Place: 5/$PARENT & Log-Id: $PARENT | stored
+            append     | {'message':'m'}                                    | Log-Place: 5/$PARENT & Log-Id: $OTHER | log-replaced
+            append     | {'message':'m'}                                    | Log-Place: 6/$PARENT              | log-replaced
+            append     | {'message':'m'}                                    | Log-Id: $PARENT                   | log-replaced
+            streams/$S | {'message':'m'}                                    | Log-Place: 6/$PARENT              | log-replaced
+            ingest/$S  | {}                                                 | Log-Place: 6/$PARENT              | log-replaced
             append     | {'message':'m'}                                    | Log-Last-Entry: $LAST@$EPOCH      | stored
             append     | {'message':'m'}                                    | Log-Last-Entry: $END@$EPOCH       | log-replaced
             append     | {'message':'m'}                                    | Log-Last-Entry: $LAST@1           | log-replaced
@@ -145,6 +158,7 @@ class AppendPathsTest {
             """)
     void shouldDecideTheSameOnEveryWay(String path, String body, String headers, String outcome) {
         start("replicatedlog.keep", "1d");
+        cluster.primary.node.storage().identity().update(own -> own.descending(Lineage.NONE.forked(PARENT_LOG, 5)));
         for (Way way : Way.values()) {
             String stream = "s" + way;
             assertThat(send(Way.PRIMARY, request("streams/" + stream, "{'message':'0'}", "Idempotency-Key: " + stream)))
@@ -177,6 +191,8 @@ class AppendPathsTest {
             ,'since':0                        |                             | invalid-condition
             ,'logId':'$LOG'                   |                             | stored
             ,'logId':'$OTHER'                 |                             | log-replaced
+            ,'logId':'$PARENT'                | Log-Place: 5/$PARENT        | stored
+            ,'logId':'$PARENT'                |                             | log-replaced
             ,'logId':null                     |                             | bad-request
             ,'stream':'log:trims'             |                             | invalid-stream
             ,'stream':'consumer:b'            |                             | invalid-message
@@ -685,6 +701,7 @@ class AppendPathsTest {
                         .replace("$EPOCH", Long.toString(entries.get(0).epoch()))
                         .replace("$LOG", SampleCluster.LOG_ID.toString())
                         .replace("$OTHER", OTHER_LOG)
+                        .replace("$PARENT", PARENT_LOG.toString())
                         .replace("$OTLP", OTLP);
     }
 

@@ -120,6 +120,19 @@ class IdentityFileTest {
     }
 
     @Test
+    void shouldStoreAncestorsInAVersionThatEarlierReleasesRefuse() throws IOException {
+        Identity restored = CREATED.descending(Lineage.NONE.forked(new UUID(1, 1), 17));
+
+        IdentityFile.create(disk, restored);
+
+        assertThat(new String(disk.content(IdentityFile.NAME), UTF_8))
+                .startsWith(
+                        "replicated-log identity 8\nnode 00000000-0000-0008-0000-000000000008\n"
+                                + "committed 0\nmatched 0\ncomplete false\nforks 17/00000000-0000-0001-0000-000000000001\ncrc32c ");
+        assertThat(reopened()).isEqualTo(restored);
+    }
+
+    @Test
     void shouldRefuseEveryFlippedBit() throws IOException {
         for (Identity identity : List.of(OLD, NEW, CREATED)) {
             byte[] intact = stored(identity);

@@ -424,7 +424,7 @@ final class Erase implements Callable<Integer> {
         long sinceNanos = System.nanoTime();
         while (true) {
             NodeStates states = new NodeStates();
-            states.ask(calls, connection.urls(), nodes).join();
+            states.ask(calls, calls.logs().nodes(), nodes).join();
             Map<String, NodeStorage> storages = states.storages();
             boolean isTimeUp = connection.timeoutSeconds != null
                     && System.nanoTime() - sinceNanos > connection.timeout().toNanos();

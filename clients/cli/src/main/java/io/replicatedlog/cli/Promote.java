@@ -45,7 +45,7 @@ final class Promote implements Callable<Integer> {
                     + "), and its settings will count beside the rules of the log");
         }
         List<String> missing =
-                NodeStates.around(state, calls, connection.urls()).missingGuards(url);
+                NodeStates.around(state, calls, calls.logs().nodes()).missingGuards(url);
         if (!otherRules.containsAll(missing)) {
             shell.note("Warning: " + url + " lacks guards of other nodes (" + String.join(", ", missing) + ")");
         }

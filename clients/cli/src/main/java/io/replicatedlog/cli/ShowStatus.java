@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = "Show the state of the nodes, and any consumers with a problem. Fails if the log accepts"
-                + " no appends or commits nothing, or a node has diverged.")
+                + " no appends or commits nothing, a node has diverged, or the URLs lead to several logs.")
 final class ShowStatus implements Callable<Integer> {
 
     /** What the times of a slow node measure, by its cause. */
@@ -62,7 +62,7 @@ final class ShowStatus implements Callable<Integer> {
         List<AdminCalls.Answer> answers = calls.states(ShowStatus::acceptsAppends);
         AdminCalls.Answer best = calls.best(answers).orElseThrow(() -> AdminCalls.failure(answers));
         JsonObject state = best.body();
-        NodeStates states = NodeStates.around(best, calls, connection.urls());
+        NodeStates states = NodeStates.around(best, calls, calls.logs().nodes());
         List<String> consumers = isJson || !acceptsAppends(best) ? List.of() : ConsumerHealth.lines(calls, best);
         try (Lines out = shell.lines(true)) {
             if (isJson) {
@@ -71,6 +71,7 @@ final class ShowStatus implements Callable<Integer> {
                 table(state, states).writeTo(out);
                 out.write("Log " + text(state, "logId") + ", epoch " + text(state, "epoch") + ": start "
                         + text(state, "start") + ", committed " + text(state, "committed"));
+                lastFork(state).ifPresent(out::write);
                 ShownRules.lines(state).forEach(out::write);
                 erasures(states).forEach(out::write);
                 consumers.forEach(out::write);
@@ -84,10 +85,17 @@ final class ShowStatus implements Callable<Integer> {
                             + String.join(", ", states.diverged())
                             + ". Delete nothing there, and follow \"A diverged node\" in docs/operate/troubleshooting.md");
         }
-        obstacle(calls, best).ifPresent(cause -> {
+        calls.logs().ancestorThatRuns().or(() -> obstacle(calls, best)).ifPresent(cause -> {
             throw new CommandFailure(cause);
         });
         return 0;
+    }
+
+    private static Optional<String> lastFork(JsonObject state) {
+        return state.getOrDefault("forks", JsonValue.EMPTY_JSON_ARRAY).asJsonArray().stream()
+                .map(JsonValue::asJsonObject)
+                .reduce((_, later) -> later)
+                .map(fork -> "Restored from log " + text(fork, "logId") + " at offset " + text(fork, "offset"));
     }
 
     /** A line for each node with pending erasures, and for each one with kept files. */

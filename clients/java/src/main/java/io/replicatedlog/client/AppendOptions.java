@@ -96,7 +96,7 @@ public final class AppendOptions {
     }
 
     /**
-     * Sets a condition like {@link #expectedEnd(long)}, which holds only in the log of the bookmark. In another log the
+     * Sets a condition like {@link #expectedEnd(long)}, which holds only in a log with the entries below the bookmark. In another log the
      * append fails with a {@link LogReplacedException}.
      *
      * @param end {@link FeedPage#next} of a read of the stream, or of the whole log for a message without a stream
@@ -143,14 +143,14 @@ public final class AppendOptions {
         return origin.logId();
     }
 
-    /** Returns the entry that the log must have for the condition to hold. */
-    Position lastEntry() {
-        return origin.lastEntry();
+    /** Returns the place that the log must continue for the condition to hold; {@link Bookmark#START} for any log. */
+    Bookmark origin() {
+        return origin.logId().isEmpty() ? Bookmark.START : origin;
     }
 
-    /** Returns these options for an append whose conditions come from this log. */
-    AppendOptions inLog(String id, Position last) {
-        return new AppendOptions(w, key, since, expectedEnd, new Bookmark(id, 0).withLastEntry(last));
+    /** Returns these options for an append whose conditions come from this place. */
+    AppendOptions from(Bookmark place) {
+        return new AppendOptions(w, key, since, expectedEnd, place);
     }
 
     AppendOptions withoutCondition() {

@@ -117,13 +117,13 @@ public final class AtomicAppend {
                 .sum();
     }
 
-    /** Returns the ids of the logs that the conditions come from; empty for a condition that names no log. */
-    Stream<String> logIds() {
-        return expected.values().stream().map(Bookmark::logId);
-    }
-
-    Position lastEntry() {
-        return expected.values().stream().map(Bookmark::lastEntry).reduce(Position.START, Position::furthest);
+    /**
+     * Returns the place from which these conditions and one more come.
+     *
+     * @throws LogReplacedException if they come from different histories
+     */
+    Bookmark origin(Bookmark other) {
+        return expected.values().stream().reduce(other, Bookmark::furthest);
     }
 
     /**

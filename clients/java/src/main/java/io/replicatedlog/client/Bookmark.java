@@ -1,13 +1,15 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.History;
 import io.replicatedlog.client.internal.http.NodeRequest;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A place in one log: the application has read a {@link Feed} up to here. A read continues at a bookmark, and an append
- * can {@linkplain AppendOptions#expectedEnd(Bookmark) expect} that a stream has nothing new after it. Both fail with a
- * {@link LogReplacedException} if the log has been restored or replaced since.
+ * can {@linkplain AppendOptions#expectedEnd(Bookmark) expect} that a stream has nothing new after it. Both also work in a
+ * restored log, and fail with a {@link LogReplacedException} if that has lost entries below the bookmark.
  *
  * <p>An application stores a bookmark as text:
  *
@@ -40,9 +42,12 @@ public record Bookmark(String logId, long offset) {
      * @throws IllegalArgumentException if the text is none of these
      */
     public static Bookmark parse(String text) {
-        int separator = text.indexOf(';');
-        if (separator >= 0) {
-            return parse(text.substring(0, separator)).withLastEntry(Position.parse(text.substring(separator + 1)));
+        String[] parts = text.split(";", 3);
+        if (parts.length > 1) {
+            Bookmark place = parse(parts[0]);
+            History history = parts.length > 2 ? History.parse(place.logId, parts[2].strip()) : null;
+            return new ReadDetails("", false, false, Position.parse(parts[1]), history)
+                    .attachTo(new Bookmark(place.logId, place.offset));
         }
         if (text.contains("@")) {
             return new Bookmark("", Position.parse(text).offset() + 1);
@@ -68,12 +73,54 @@ public record Bookmark(String logId, long offset) {
 
     /** Returns this bookmark with a committed entry as its {@link #lastEntry}. */
     public Bookmark withLastEntry(Position entry) {
-        return new ReadDetails("", false, false, entry).attachTo(new Bookmark(logId, offset));
+        return new ReadDetails("", false, false, entry, ReadDetails.of(this).history())
+                .attachTo(new Bookmark(logId, offset));
     }
 
-    /** Returns the text to store: that of {@link #toString}, and the {@link #lastEntry}. */
+    /** Returns the text to store: that of {@link #toString}, the {@link #lastEntry}, and the ancestors of a restored log. */
     public String text() {
+        String forks = history().forksText();
+        if (!forks.isEmpty()) {
+            return this + ";" + lastEntry() + ";" + forks;
+        }
         return lastEntry().offset() < 0 ? toString() : this + ";" + lastEntry();
+    }
+
+    /** Returns this bookmark at another offset of its log, without a {@link #lastEntry}. */
+    public Bookmark at(long other) {
+        return new ReadDetails(
+                        "", false, false, Position.START, ReadDetails.of(this).history())
+                .attachTo(new Bookmark(logId, other));
+    }
+
+    History history() {
+        History own = ReadDetails.of(this).history();
+        return own == null ? History.of(logId) : own;
+    }
+
+    /** Returns the request, which only a log with the entries below this bookmark may answer. */
+    NodeRequest placing(NodeRequest request) {
+        return request.with(NodeRequest.PLACE, logId.isEmpty() ? "" : history().place(offset));
+    }
+
+    /**
+     * Returns one bookmark for the entries below two, in the newer of their logs.
+     *
+     * @throws LogReplacedException if no log can have them all
+     */
+    Bookmark furthest(Bookmark other) {
+        boolean isNewer = other.logId.isEmpty() || history().continues(other.logId);
+        Bookmark newer = isNewer ? this : other;
+        Bookmark older = isNewer ? other : this;
+        if (older.logId.isEmpty()) {
+            return newer;
+        }
+        if (older.offset > newer.history().sharedWith(older.history()).orElse(-2)) {
+            throw new LogReplacedException("The conditions come from different logs " + List.of(logId, other.logId)
+                    + "; read the streams again");
+        }
+        return newer.at(Math.max(offset, other.offset))
+                .withLastEntry(lastEntry().furthest(other.lastEntry()));
     }
 
     /** Returns the bookmark as text: the offset or {@code start}, then a slash and the id of the log if it is known. */

@@ -165,6 +165,13 @@ final class Decision {
             String why = stream + " has erased entries, so its state is unknown; acceptErased decides without them";
             throw new RefusedException(new ProblemDocument(0, "erased", why, true, -1, -1, stream));
         }
+        if (next.get(stream) > page.committed()) {
+            throw new LogReplacedException(
+                    "The decision on " + stream + " starts at offset " + next.get(stream) + ", but the log ends at "
+                            + page.committed() + ": it has lost those entries; read the stream again",
+                    page.committed(),
+                    next.get(stream));
+        }
         end = end < 0 ? page.committed() : end;
         logId = page.next().logId();
         last = page.next().lastEntry();

@@ -17,7 +17,7 @@ import java.util.function.Function;
  * The committed entries of one stream, of all streams with a prefix, or of the whole log. Entries come in the order of
  * the log, with the names of their streams. Created by {@link LogClient#feed(String)}.
  *
- * <p>Reads and followers fail with a {@link LogReplacedException} if their {@link Bookmark} is of another log, or of entries that the log has lost.
+ * <p>Reads and followers fail with a {@link LogReplacedException} if their {@link Bookmark} is of an unrelated log, or beyond entries that the log has lost.
  *
  * <p><b>Threads.</b> As for {@link LogStream}.
  */
@@ -166,7 +166,7 @@ public class Feed {
      * @see #read(Bookmark, int, Level)
      */
     public CompletionStage<NewestPage> readNewest(int limit, Level level) {
-        return newest("", "", limit, level);
+        return newest("", Bookmark.START, limit, level);
     }
 
     /**
@@ -176,12 +176,13 @@ public class Feed {
      * @see #readNewest
      */
     public CompletionStage<NewestPage> readBefore(Bookmark place, int limit, Level level) {
-        return newest("&from=" + Math.max(-1, place.offset() - 1), place.logId(), limit, level);
+        return newest("&from=" + Math.max(-1, place.offset() - 1), place, limit, level);
     }
 
-    private CompletionStage<NewestPage> newest(String from, String logId, int limit, Level level) {
+    private CompletionStage<NewestPage> newest(String from, Bookmark place, int limit, Level level) {
         String query = "order=newest" + from + "&limit=" + limit + "&level=" + committed(level);
-        return reader.stage(reader.fetch(NodeRequest.read(selection.path() + query, logId), ReplyJson::newestPage));
+        return reader.stage(reader.fetch(
+                place.placing(NodeRequest.read(selection.path() + query, place.logId())), ReplyJson::newestPage));
     }
 
     /**
@@ -282,7 +283,7 @@ public class Feed {
         String logId = place.logId();
         String query = (from.isEmpty() ? "" : "from=" + from + "&") + "limit=" + limit + "&level=" + committed(level);
         NodeRequest request = NodeRequest.read(selection.path() + selection.paging() + query, logId);
-        return reader.fetch(request.after(place.lastEntry().toString()), reply -> {
+        return reader.fetch(place.placing(request).after(place.lastEntry().toString()), reply -> {
             Position last = place.lastEntry().furthest(Position.ofNode(reply.lastEntry())); // the node may lag behind
             reader.passed(last);
             // A node reports lost entries only for one stream.

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.History;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonStructure;
 import java.util.Optional;
@@ -48,6 +49,14 @@ public sealed interface FeedEvent {
          */
         public boolean erasure() {
             return ReadDetails.of(this).erasure();
+        }
+
+        /**
+         * Returns the id of the log in which this entry was first appended. Unlike {@link #logId}, it survives a restore, and so
+         * identifies the entry together with its offset.
+         */
+        public String originLogId() {
+            return History.of(logId).originOf(offset);
         }
 
         /** Parses the message. Empty unless it is one JSON object or array. */

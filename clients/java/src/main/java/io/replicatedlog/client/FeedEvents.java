@@ -17,7 +17,8 @@ final class FeedEvents {
 
     private final Selection selection;
     private final Consumer<Position> passed;
-    private String logId;
+    /** A bookmark of the log, with what is known of its ancestors. */
+    private Bookmark log;
 
     /** The subscriber has all entries of the feed below this offset. */
     private long next;
@@ -35,21 +36,23 @@ final class FeedEvents {
         this.passed = passed;
         this.last = from.lastEntry();
         this.selection = selection;
-        this.logId = from.logId();
+        this.log = from;
         this.next = Math.max(0, from.offset()); // from 0, a node reports the entries that a feed has lost
     }
 
     /** Starts a connection, and returns the request that continues after the last converted event. */
     NodeRequest startConnection() {
         mustReconnect = false;
-        return NodeRequest.read(selection.path() + "from=" + next + "&level=" + Level.COMMITTED.parameter(), logId)
+        return log.at(next)
+                .placing(NodeRequest.read(
+                        selection.path() + "from=" + next + "&level=" + Level.COMMITTED.parameter(), log.logId()))
                 .after(last.toString());
     }
 
     /** @param sent the log whose events the node sends; empty if the node has not named it */
     void opened(String sent) {
-        if (logId.isEmpty()) {
-            logId = sent;
+        if (!sent.isEmpty() && !sent.equals(log.logId())) { // the node has compared the place
+            log = new Bookmark(sent, 0);
         }
     }
 
@@ -59,7 +62,7 @@ final class FeedEvents {
      */
     List<FeedEvent> receive(EventParser.Event event) {
         return switch (event.name()) {
-            case "entry" -> ifNew(ReplyJson.feedEntry(event.data(), logId));
+            case "entry" -> ifNew(ReplyJson.feedEntry(event.data(), log.logId()));
             case "trimmed" -> ifNew(new FeedEvent.Trimmed(bookmark(event, "start")));
             case "position" -> ifNew(new FeedEvent.Progress(bookmark(event, "next")));
             case "cut" -> throw new LogReplacedException("The log was replaced; read it again from its start");
@@ -70,7 +73,7 @@ final class FeedEvents {
     private Bookmark bookmark(EventParser.Event event, String member) {
         JsonObject data = ClientJson.object(event.data());
         pass(Position.ofNode(data.getString("lastEntry", "")));
-        return new Bookmark(logId, ClientJson.number(data, member)).withLastEntry(last);
+        return new Bookmark(log.logId(), ClientJson.number(data, member)).withLastEntry(last);
     }
 
     private void pass(Position entry) {
@@ -85,7 +88,7 @@ final class FeedEvents {
         if (after <= next) {
             return List.of();
         }
-        if (logId.isEmpty() && !hasAskedAgain) { // a node that had no log when the connection started has one now
+        if (log.logId().isEmpty() && !hasAskedAgain) { // a node that had no log when the connection started has one now
             hasAskedAgain = true;
             mustReconnect = true;
             return List.of();

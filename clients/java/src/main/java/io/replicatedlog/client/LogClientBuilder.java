@@ -6,6 +6,7 @@ import io.replicatedlog.client.consumer.ConsumerInstances;
 import io.replicatedlog.client.internal.http.HttpTransport;
 import io.replicatedlog.client.internal.http.NodeUrls;
 import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.OneLog;
 import io.replicatedlog.client.internal.http.Route;
 import io.replicatedlog.client.internal.http.Transport;
 import io.replicatedlog.client.internal.json.ClientJson;
@@ -227,8 +228,9 @@ public final class LogClientBuilder {
         Appender.Limits limits = new Appender.Limits(
                 maxRequestMessages, maxRequestBytes, maxMessages, maxBytes, timeout.toMillis(), endsAfterFailure);
         Executor handlers = new HandlerThreads(executor, own);
-        Nodes forAppends = nodes(transport, time);
-        Nodes forReads = nodes(transport, time);
+        Transport toOneLog = new OneLog(transport, nodes, time);
+        Nodes forAppends = nodes(toOneLog, time);
+        Nodes forReads = nodes(toOneLog, time);
         Appender appender = new Appender(forAppends, keys(), limits, completions.get());
         return new LogClient(
                 new LogWriter(appender, maxMessageBytes, closeTimeout.toMillis()),

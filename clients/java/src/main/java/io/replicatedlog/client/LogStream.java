@@ -82,8 +82,9 @@ public class LogStream {
         if (options.expectedEnd().isPresent()) {
             append = append.expect(
                     name,
-                    new Bookmark(options.logId(), options.expectedEnd().getAsLong())
-                            .withLastEntry(options.lastEntry()));
+                    options.origin()
+                            .at(options.expectedEnd().getAsLong())
+                            .withLastEntry(options.origin().lastEntry()));
         }
         return writer.append(append, options.withoutCondition());
     }

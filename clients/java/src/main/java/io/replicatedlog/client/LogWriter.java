@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.client.internal.http.Transport;
 import io.replicatedlog.client.internal.json.MessageJson;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +12,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 
 /** The appends of a client and of its streams, from the check of a message to the wait at the close. Thread-safe. */
 final class LogWriter {
@@ -41,20 +39,14 @@ final class LogWriter {
     /** @param options a condition among them concerns the whole log */
     CompletionStage<Appended> append(AtomicAppend append, AppendOptions options) {
         byte[] members = append.json(maxMessageBytes);
-        List<String> logIds = Stream.concat(append.logIds(), Stream.of(options.logId()))
-                .filter(id -> !id.isEmpty())
-                .distinct()
-                .toList();
-        if (logIds.size() > 1) {
-            return appender.refuse(new LogReplacedException(
-                    "The conditions come from different logs " + logIds + "; read the streams again"));
+        Bookmark origin;
+        try {
+            origin = append.origin(options.origin());
+        } catch (LogReplacedException e) {
+            return appender.refuse(e);
         }
         return appender.appendAtomic(
-                members,
-                append.messageCount(),
-                logIds.isEmpty()
-                        ? options
-                        : options.inLog(logIds.get(0), append.lastEntry().furthest(options.lastEntry())));
+                members, append.messageCount(), origin.logId().isEmpty() ? options : options.from(origin));
     }
 
     /** @see Appender#turn */

@@ -152,7 +152,7 @@ final class MessageBatch {
             return new NodeRequest(
                     PATH + query, key, since, false, OptionalLong.empty(), "", NodeRequest.LINES, lines());
         }
-        return new NodeRequest(
+        NodeRequest request = new NodeRequest(
                 PATH,
                 key,
                 since,
@@ -160,8 +160,8 @@ final class MessageBatch {
                 expectsEndOfLog() ? options.expectedEnd() : OptionalLong.empty(),
                 options.logId(),
                 "application/json",
-                object(members(waitMs).append('}')),
-                lastEntry().asCondition());
+                object(members(waitMs).append('}')));
+        return origin().placing(request).after(origin().lastEntry().asCondition());
     }
 
     /** Returns this sealed batch, whose messages have the same stream, as a line of a shared request. */
@@ -271,8 +271,8 @@ final class MessageBatch {
         mayBeStored = true;
     }
 
-    Position lastEntry() {
-        return options.logId().isEmpty() ? Position.START : options.lastEntry();
+    Bookmark origin() {
+        return options.origin();
     }
 
     OptionalLong since() {

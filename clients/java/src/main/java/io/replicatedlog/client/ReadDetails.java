@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.History;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -13,15 +14,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param writer empty for none
  * @param erased for a page, true if erased entries are left out
  * @param lastEntry of a bookmark
+ * @param history of a bookmark whose text has named the ancestors of its log; otherwise {@code null}
  */
-record ReadDetails(String writer, boolean erased, boolean erasure, Position lastEntry) {
+record ReadDetails(String writer, boolean erased, boolean erasure, Position lastEntry, History history) {
 
     private static final ReadDetails NONE = new ReadDetails("", false, false);
     private static final Map<Key, ReadDetails> ATTACHED = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Record> COLLECTED = new ReferenceQueue<>();
 
     ReadDetails(String writer, boolean erased, boolean erasure) {
-        this(writer, erased, erasure, Position.START);
+        this(writer, erased, erasure, Position.START, null);
     }
 
     static ReadDetails ofPage(boolean erased) {
@@ -32,7 +34,7 @@ record ReadDetails(String writer, boolean erased, boolean erasure, Position last
         for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
             ATTACHED.remove(key);
         }
-        if (!writer.isEmpty() || erased || erasure || lastEntry.offset() >= 0) {
+        if (!writer.isEmpty() || erased || erasure || lastEntry.offset() >= 0 || history != null) {
             ATTACHED.put(new Key(read, COLLECTED), this);
         }
         return read;

@@ -33,7 +33,7 @@ public sealed class RefusedException extends LogException permits LogReplacedExc
 
     static RefusedException of(ProblemDocument problem) {
         return problem.type().equals(LogReplacedException.TYPE)
-                ? new LogReplacedException(problem.detail())
+                ? new LogReplacedException(problem.detail(), problem.lostFrom(), problem.lostBefore())
                 : new RefusedException(problem);
     }
 

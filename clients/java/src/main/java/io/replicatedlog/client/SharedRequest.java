@@ -8,6 +8,7 @@ import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,10 +52,15 @@ final class SharedRequest {
             body.writeBytes(line.toLine(waitMs));
         }
         OptionalLong none = OptionalLong.empty();
-        // If the log lacks this entry, it refuses the whole request. Each line then gets a request of its own.
-        Position last = lines.stream().map(MessageBatch::lastEntry).reduce(Position.START, Position::furthest);
-        return new NodeRequest(
-                PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray(), last.asCondition());
+        // If the log lacks these entries, it refuses the whole request. Each line then gets a request of its own.
+        Bookmark furthest = lines.stream()
+                .map(MessageBatch::origin)
+                .max(Comparator.comparingLong(Bookmark::offset))
+                .orElseThrow();
+        Position last =
+                lines.stream().map(line -> line.origin().lastEntry()).reduce(Position.START, Position::furthest);
+        return furthest.placing(new NodeRequest(PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray()))
+                .after(last.asCondition());
     }
 
     /**

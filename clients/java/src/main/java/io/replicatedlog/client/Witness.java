@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 
 /**
  * The furthest committed entry that a consumer has passed, in any of its reads. Each request of that consumer names the entry. So a
- * log whose disks were reverted refuses the consumer's reads, and its positions too. Thread-safe.
+ * log whose disks were reverted refuses the consumer's reads, and its positions too. No request has a place: a consumer takes its
+ * position from a restored log, and must notice that log. Thread-safe.
  */
 final class Witness implements Transport {
     private final Transport transport;
@@ -28,12 +29,16 @@ final class Witness implements Transport {
 
     @Override
     public CompletableFuture<Reply> send(int node, NodeRequest request, Runnable progress) {
-        return transport.send(node, request.after(furthest.get().toString()), progress);
+        return transport.send(node, witnessed(request), progress);
     }
 
     @Override
     public CompletableFuture<Reply> stream(
             int node, NodeRequest request, Consumer<String> logId, Flow.Subscriber<List<ByteBuffer>> events) {
-        return transport.stream(node, request.after(furthest.get().toString()), logId, events);
+        return transport.stream(node, witnessed(request), logId, events);
+    }
+
+    private NodeRequest witnessed(NodeRequest request) {
+        return request.with(NodeRequest.PLACE, "").after(furthest.get().toString());
     }
 }

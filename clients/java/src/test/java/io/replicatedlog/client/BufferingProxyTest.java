@@ -89,7 +89,10 @@ class BufferingProxyTest {
 
         page(read("prefix=order-&from=0&"), LOG, 1, 30, 30, 7);
         page(read("from=30&"), "log-2", 1, 30, 4);
+        Sent comparison = read("from=30&");
+        comparison.refuse(409, "log-replaced", "no");
 
+        assertThat(comparison.request().headers()).containsEntry("Log-Place", "30/" + LOG);
         assertThat(events).containsExactly(entry(7, 1), new FeedEvent.Progress(new Bookmark(LOG, 30)));
         assertThat(follower.ended()
                         .toCompletableFuture()

@@ -6,6 +6,7 @@ import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.calls.NodeCall;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.client.internal.http.Survey;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
@@ -63,9 +64,9 @@ public final class AdminCalls {
 
     private final Shell shell;
     private final Connection connection;
-    private final List<String> nodes;
     private final Optional<SSLContext> tls;
     private final ProgressLines progress;
+    private final ListedLogs logs;
 
     /**
      * @param status of HTTP; 0 without an answer
@@ -99,9 +100,13 @@ public final class AdminCalls {
     public AdminCalls(Shell shell, Connection connection) {
         this.shell = shell;
         this.connection = connection;
-        this.nodes = connection.urls();
         this.progress = new ProgressLines(shell::progress);
         this.tls = connection.tls();
+        this.logs = new ListedLogs(connection.urls(), node -> get(node, Survey.PATH));
+    }
+
+    public ListedLogs logs() {
+        return logs;
     }
 
     public CompletableFuture<Answer> get(String node, String path) {
@@ -116,7 +121,7 @@ public final class AdminCalls {
     /** Asks all given nodes for their states at once. Returns as soon as one answer is enough, with that answer alone. */
     public List<Answer> states(Predicate<Answer> isEnough) {
         List<CompletableFuture<Answer>> calls =
-                nodes.stream().map(node -> get(node, CLUSTER)).toList();
+                logs.nodes().stream().map(node -> get(node, CLUSTER)).toList();
         CompletableFuture<List<Answer>> result = new CompletableFuture<>();
         CompletableFuture.allOf(calls.stream()
                         .map(call -> call.thenAccept(answer -> {
@@ -165,8 +170,9 @@ public final class AdminCalls {
         Predicate<Answer> isUnknown =
                 answer -> answer.body().getString("type", "").equals(NO_SUCH_PATH);
         if (states(isUnknown.negate()).stream().allMatch(isUnknown)) {
-            throw new CommandFailure(nodes.get(0) + " is not the URL of a node; remove the path, as in "
-                    + URI.create(nodes.get(0)).resolve("/").toString().replaceFirst("/$", ""));
+            String first = connection.urls().getFirst();
+            throw new CommandFailure(first + " is not the URL of a node; remove the path, as in "
+                    + URI.create(first).resolve("/").toString().replaceFirst("/$", ""));
         }
     }
 
@@ -220,7 +226,7 @@ public final class AdminCalls {
     private List<Answer> round(String method, String path, String body) {
         Duration timeout = Collections.min(List.of(connection.timeout(), MAX_CHANGE_TIMEOUT));
         List<Answer> answers = new ArrayList<>();
-        for (String node : nodes) {
+        for (String node : logs.nodes()) {
             Answer answer = send(node, method, path, body, timeout).join();
             answers.add(answer);
             if (!answer.isTemporary()) {

@@ -177,7 +177,7 @@ final class Attempt implements Delivery {
 
     @Override
     public String logId() {
-        return entry.logId();
+        return entry.originLogId();
     }
 
     @Override

@@ -72,6 +72,9 @@ final class ConsumerRules {
     /** The log, and the offset from which the position's stream has no known entry; {@code null} before a read. */
     private Bookmark expected;
 
+    /** How far this instance had read a log that is gone; {@code null} unless that is still to be reported. */
+    private Bookmark former;
+
     /** The last read of the position, which has the start and the end of the log; {@code null} before the first one. */
     private FeedPage lastRead;
 
@@ -406,6 +409,8 @@ final class ConsumerRules {
         }
         if (expected == null) {
             expected = new Bookmark(page.next().logId(), 0);
+            Optional.ofNullable(former).ifPresent(gone -> warnings.ofNewLog(gone, expected.logId()));
+            former = null;
         }
         lastRead = page;
         maySubscribe = true;
@@ -643,7 +648,7 @@ final class ConsumerRules {
     }
 
     private void startOver() {
-        warnings.report(WARNING, "starts over at the position in the new log: the log was restored or replaced");
+        former = expected == null ? former : new Bookmark(expected.logId(), backlog.readEnd());
         unsubscribe();
         world.forgetEntries();
         restart(0, 0, RetryPlan.NONE);

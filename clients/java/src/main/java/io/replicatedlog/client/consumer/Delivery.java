@@ -38,7 +38,7 @@ public interface Delivery {
     /** Returns the time at which the primary accepted the message, in milliseconds since 1970-01-01T00:00Z. */
     long timestamp();
 
-    /** Returns the id of the log. A restored log has another id, and may have other entries at the same offsets. */
+    /** Returns the id of the log in which the entry was first appended. With the offset, it identifies the entry, also after a restore. */
     String logId();
 
     /**

@@ -2,6 +2,8 @@ package io.replicatedlog.client.consumer;
 
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.internal.http.History;
 import java.util.logging.Level;
 
 /** The log lines of one instance. Spaces out the warnings about a lasting state. Not thread-safe. */
@@ -51,6 +53,23 @@ final class Warnings {
 
     void ofEntry(String text, Throwable cause) {
         world.report(WARNING, "Consumer " + assignment.name() + ": " + text, cause);
+    }
+
+    /** @param former the end of what the instance had read before the log was restored, rolled back or replaced */
+    void ofNewLog(Bookmark former, String logId) {
+        long shared = former.logId().equals(logId)
+                ? -1
+                : History.of(logId).sharedWith(History.of(former.logId())).orElse(-1);
+        if (shared < 0) {
+            report(WARNING, "starts over at the position in the log: the log was rolled back or replaced");
+        } else if (shared < former.offset()) {
+            report(
+                    WARNING,
+                    "continues at its position in the restored log, which has lost the entries from offset " + shared
+                            + " to before " + former.offset());
+        } else {
+            report(Level.INFO, "continues at its position in the restored log");
+        }
     }
 
     /** Warns once if an acknowledged attempt has output that the consumer will read. */

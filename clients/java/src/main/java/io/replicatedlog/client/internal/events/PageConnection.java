@@ -115,10 +115,7 @@ public final class PageConnection implements Connection {
         sentMs = nodes.time().nowMs();
         Matcher offset = FROM.matcher(request.path());
         String path = offset.replaceFirst(Long.toString(from)) + "&waitMs=" + waitMs;
-        CompletableFuture<Reply> reply = nodes.send(
-                node,
-                NodeRequest.read(path, request.logId()).after(request.lastEntry()),
-                waitMs + nodes.answerTimeoutMs());
+        CompletableFuture<Reply> reply = nodes.send(node, request.to(path), waitMs + nodes.answerTimeoutMs());
         cancel = () -> reply.cancel(true);
         reply.whenComplete((answer, failure) -> step(() -> {
             if (failure instanceof BearerToken.UnusableException) {
@@ -133,6 +130,10 @@ public final class PageConnection implements Connection {
     }
 
     private void answered(Reply reply) {
+        if (reply.status() == 409 && isOpen()) { // the request has the place of the first read
+            listener.mustCompare();
+            return;
+        }
         long trimmedTo = reply.status() == 410 ? ProblemDocument.of(reply).start() : -1;
         if (reply.status() != 200 && trimmedTo <= from) {
             listener.refused(reply);
@@ -170,9 +171,6 @@ public final class PageConnection implements Connection {
         JsonObject page = ClientJson.object(reply.body());
         long committed = ClientJson.number(page, "committed");
         if (isOpen() && !logId.isEmpty() && !reply.logId().isEmpty() && !logId.equals(reply.logId())) {
-            if (committed < from) {
-                events.add(new Event("cut", "{\"end\":" + committed + "}"));
-            }
             return false;
         }
         if (page.getBoolean("erased", false)) {

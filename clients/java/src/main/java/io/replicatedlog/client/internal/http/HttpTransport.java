@@ -97,10 +97,12 @@ public final class HttpTransport implements Transport {
     }
 
     private static String logId(ResponseInfo info) {
-        return info.headers()
+        String logId = info.headers()
                 .firstValue(LOG_ID)
                 .filter(NodeRequest.LOG_ID.asMatchPredicate())
                 .orElse("");
+        info.headers().firstValue("Log-Forks").ifPresent(forks -> History.learn(logId, forks));
+        return logId;
     }
 
     /** Returns whether the body is an event stream. A proxy may answer with status 200 and a page of its own. */
@@ -311,6 +313,7 @@ public final class HttpTransport implements Transport {
         if (!request.lastEntry().isEmpty()) {
             builder.header(LAST_ENTRY, request.lastEntry());
         }
+        request.headers().forEach(builder::header);
         bearer.addTo(builder);
         return builder.build();
     }

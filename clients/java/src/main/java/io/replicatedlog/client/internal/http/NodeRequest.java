@@ -1,5 +1,7 @@
 package io.replicatedlog.client.internal.http;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
@@ -15,6 +17,7 @@ import java.util.regex.Pattern;
  * @param type the media type of the body; empty for a read
  * @param body the messages of an append; never modified
  * @param lastEntry the header {@code Log-Last-Entry}: an entry that the log must have; empty for none
+ * @param headers further ones
  */
 public record NodeRequest(
         String path,
@@ -25,10 +28,14 @@ public record NodeRequest(
         String logId,
         String type,
         byte[] body,
-        String lastEntry) {
+        String lastEntry,
+        Map<String, String> headers) {
 
     /** The form of a log's id, which is safe in a header. */
     public static final Pattern LOG_ID = Pattern.compile("[A-Za-z0-9-]{0,64}");
+
+    /** The header with a {@link History#place}, with which a restored log may answer in the place of {@link #logId}. */
+    public static final String PLACE = "Log-Place";
 
     public static final String LINES = "application/x-ndjson";
 
@@ -44,7 +51,7 @@ public record NodeRequest(
             String logId,
             String type,
             byte[] body) {
-        this(path, key, since, isRepeated, expectedEnd, logId, type, body, "");
+        this(path, key, since, isRepeated, expectedEnd, logId, type, body, "", Map.of());
     }
 
     public static NodeRequest read(String path) {
@@ -90,16 +97,32 @@ public record NodeRequest(
                 logId,
                 type,
                 body,
-                lastEntry);
+                lastEntry,
+                headers);
     }
 
     /** Returns the request, marked as a repetition: the log may already have the messages. */
     public NodeRequest asRepeated() {
-        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body, lastEntry);
+        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body, lastEntry, headers);
     }
 
     /** Returns the request, which only a log with this entry may answer. */
     public NodeRequest after(String entry) {
-        return new NodeRequest(path, key, since, isRepeated, expectedEnd, logId, type, body, entry);
+        return new NodeRequest(path, key, since, isRepeated, expectedEnd, logId, type, body, entry, headers);
+    }
+
+    /** Returns the request with a header; without it if the value is empty. */
+    public NodeRequest with(String header, String value) {
+        if (value.equals(headers.getOrDefault(header, ""))) {
+            return this;
+        }
+        Map<String, String> all = new HashMap<>(headers);
+        all.compute(header, (_, _) -> value.isEmpty() ? null : value);
+        return new NodeRequest(path, key, since, isRepeated, expectedEnd, logId, type, body, lastEntry, all);
+    }
+
+    /** Returns the read with another path. */
+    public NodeRequest to(String other) {
+        return new NodeRequest(other, key, since, isRepeated, expectedEnd, logId, type, body, lastEntry, headers);
     }
 }

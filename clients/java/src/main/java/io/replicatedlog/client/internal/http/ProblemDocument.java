@@ -13,9 +13,25 @@ import jakarta.json.JsonObject;
  * @param start the start of the log; -1 if the answer did not contain the start
  * @param end the end of the log; -1 if the answer did not contain the end
  * @param stream the stream whose condition does not hold; empty if the answer named none
+ * @param lostFrom the first of the client's entries that a replaced log lacks; -1 if the answer did not contain it
+ * @param lostBefore the end of those entries; -1 as for {@code lostFrom}
  */
 public record ProblemDocument(
-        int status, String type, String detail, boolean isNothingAppended, long start, long end, String stream) {
+        int status,
+        String type,
+        String detail,
+        boolean isNothingAppended,
+        long start,
+        long end,
+        String stream,
+        long lostFrom,
+        long lostBefore) {
+
+    /** Creates a problem without a lost range. */
+    public ProblemDocument(
+            int status, String type, String detail, boolean isNothingAppended, long start, long end, String stream) {
+        this(status, type, detail, isNothingAppended, start, end, stream, -1, -1);
+    }
 
     private static final String TYPES = "urn:replicated-log:problem:";
 
@@ -35,7 +51,9 @@ public record ProblemDocument(
                             : reply.isFinal(), // JSON of a proxy
                     optional(problem, "start"),
                     optional(problem, "end"),
-                    problem.getString("stream", ""));
+                    problem.getString("stream", ""),
+                    optional(problem, "lostFrom"),
+                    optional(problem, "lostBefore"));
         } catch (JsonException e) {
             return new ProblemDocument(reply.status(), "", meaning(reply.status()), reply.isFinal(), -1, -1, "");
         }

@@ -9,6 +9,9 @@ package io.replicatedlog.client.internal.http;
  */
 public record Reply(int status, long retryAfterMs, String logId, String body, String lastEntry) {
 
+    /** The status of a node that has another log than the client uses. It has done nothing. */
+    public static final int WRONG_LOG = 421;
+
     public Reply(int status, long retryAfterMs, String logId, String body) {
         this(status, retryAfterMs, logId, body, "");
     }
@@ -18,7 +21,7 @@ public record Reply(int status, long retryAfterMs, String logId, String body, St
      * with 404 while it starts. A redirect is final, because the client follows none.
      */
     public boolean isFinal() {
-        return status >= 300 && status < 500 && status != 404 && status != 408 && status != 429;
+        return status >= 300 && status < 500 && status != 404 && status != 408 && status != WRONG_LOG && status != 429;
     }
 
     /** Returns the answer with another last entry. */
