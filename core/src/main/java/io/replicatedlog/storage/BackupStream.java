@@ -1,6 +1,7 @@
 package io.replicatedlog.storage;
 
 import io.replicatedlog.backup.Part;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.ReadLevel;
@@ -38,7 +39,8 @@ public record BackupStream(ShownRecords shown, IdentityStore identity, UUID id, 
      */
     public void write(OutputStream out, LongConsumer progress) throws IOException {
         CRC32C crc = new CRC32C();
-        write(new Part(id, from, shown.log().epochBefore(from), identity.load().recordVersion()).encode(), crc, out);
+        Identity own = identity.load();
+        write(new Part(id, own.lineage(), from, shown.log().epochBefore(from), own.recordVersion()).encode(), crc, out);
         for (long next = from; next < end; ) {
             Records page = shown.page(next, end, ReadLevel.COMMITTED);
             // Checked after reading, because the log may have been replaced meanwhile.

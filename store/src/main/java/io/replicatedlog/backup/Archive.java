@@ -4,12 +4,12 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -174,6 +174,21 @@ public final class Archive {
 
     public UUID log() {
         return log;
+    }
+
+    /** The ancestors of the log. Every part has them, so a damaged one is skipped. */
+    Lineage lineage() throws IOException {
+        for (PartFile part : parts.reversed()) {
+            try (FileChannel file = FileChannel.open(part.file())) {
+                return header(part, file).lineage();
+            } catch (DamagedBackupException | ArchiveException | NoSuchFileException _) {
+                // A read of that part names the fault.
+            }
+        }
+        if (Files.notExists(last().file())) {
+            return open(path).lineage(); // merged meanwhile
+        }
+        throw new ArchiveException(last().file() + " is damaged at its header");
     }
 
     public long start() {
@@ -472,10 +487,8 @@ public final class Archive {
     }
 
     private static Part header(PartFile part, FileChannel file) throws IOException {
-        byte[] bytes = Channels.newInputStream(file).readNBytes(Part.BEGIN_BYTES);
+        Part header = Part.read(Channels.newInputStream(file));
         file.position(0);
-        Part header =
-                Part.decode(ByteBuffer.allocate(Part.BEGIN_BYTES).put(bytes).rewind(), 0);
         if (!header.log().equals(part.log()) || header.from() != part.from()) {
             throw new ArchiveException(part.file() + " is not what its name says: it starts at offset " + header.from()
                     + " of log " + header.log());

@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.syntax.Age;
@@ -58,13 +59,14 @@ public record ArchiveCopy(
             for (AgeFile.Kind kind : AgeFile.Kind.values()) {
                 passOn(kind, writer);
             }
+            Lineage lineage = source.lineage();
             Consumer<Records> progress = reports.progress("Copying").andThen(section::countBlank);
             source.read(Archive.Selection.between(from, section.end), (previousEpoch, records) -> {
                 if (records.first() > writer.end()) {
                     writer.accept(new Gap(source.log(), writer.end(), records.first()));
                 }
                 progress.accept(records);
-                writer.add(source.log(), previousEpoch, erasures.applyWithCopies(records));
+                writer.add(source.log(), lineage, previousEpoch, erasures.applyWithCopies(records));
             });
             writer.finish();
             passAgesOn(source, found, writer);

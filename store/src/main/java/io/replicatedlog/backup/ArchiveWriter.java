@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.disk.PosixFiles;
@@ -150,11 +151,11 @@ final class ArchiveWriter implements Closeable {
      * @param previousEpoch the epoch of the entry before the records
      * @param records from the end on; or behind a gap that the caller has just accepted
      */
-    void add(UUID log, long previousEpoch, Records records) throws IOException {
+    void add(UUID log, Lineage lineage, long previousEpoch, Records records) throws IOException {
         long epoch = previousEpoch;
         for (Records rest = records; !rest.isEmpty(); ) {
             if (out == null) {
-                begin(new Part(log, rest.first(), epoch, RecordFormat.VERSION));
+                begin(new Part(log, lineage, rest.first(), epoch, RecordFormat.VERSION));
             }
             OptionalLong partEnd = partEndIn(rest);
             long next = partEnd.orElse(rest.end());
@@ -244,7 +245,8 @@ final class ArchiveWriter implements Closeable {
                 archive.read(part, (previousEpoch, records) -> {
                     history.add(part.file(), previousEpoch, records);
                     if (out == null) {
-                        begin(new Part(part.log(), part.from(), previousEpoch, RecordFormat.VERSION));
+                        begin(new Part(
+                                part.log(), archive.lineage(), part.from(), previousEpoch, RecordFormat.VERSION));
                     }
                     write(records);
                 });
@@ -271,7 +273,8 @@ final class ArchiveWriter implements Closeable {
             CRC32C sum = new CRC32C();
             archive.read(part, (previousEpoch, records) -> {
                 if (records.first() == part.from()) {
-                    Part begin = new Part(part.log(), part.from(), previousEpoch, RecordFormat.VERSION);
+                    Part begin =
+                            new Part(part.log(), archive.lineage(), part.from(), previousEpoch, RecordFormat.VERSION);
                     sum.update(begin.encode());
                     write(begin.encode(), file);
                 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Records;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,6 +31,7 @@ public final class BackupFile {
      * The contents of a file, from its first byte to some position.
      *
      * @param log id of the entries' log
+     * @param lineage of that log
      * @param start the offset of the first entry
      * @param startEpoch the epoch of the entry before the first; 0 for none
      * @param end the offset after the last entry
@@ -40,6 +42,7 @@ public final class BackupFile {
      */
     public record Content(
             UUID log,
+            Lineage lineage,
             long start,
             long startEpoch,
             long end,
@@ -50,16 +53,29 @@ public final class BackupFile {
 
         static Content startingWith(Part part) {
             return new Content(
-                    part.log(), part.from(), part.previousEpoch(), part.from(), part.previousEpoch(), 0, 0, 0);
+                    part.log(),
+                    part.lineage(),
+                    part.from(),
+                    part.previousEpoch(),
+                    part.from(),
+                    part.previousEpoch(),
+                    0,
+                    0,
+                    0);
         }
 
         public boolean isEmpty() {
             return start == end;
         }
 
+        /** The ancestors of a log that is restored from these entries. */
+        Lineage forked() {
+            return lineage.forked(log, end);
+        }
+
         /** The header of a part that continues these contents. */
         Part next(int recordVersion) {
-            return new Part(log, end, lastEpoch, recordVersion);
+            return new Part(log, lineage, end, lastEpoch, recordVersion);
         }
 
         /** @param records at least one, starting at the end */
@@ -67,6 +83,7 @@ public final class BackupFile {
             long newEnd = records.end();
             return new Content(
                     log,
+                    lineage,
                     start,
                     startEpoch,
                     newEnd,
@@ -78,7 +95,7 @@ public final class BackupFile {
 
         /** Adds the header or the end of a part. */
         Content withMark(int bytes) {
-            return new Content(log, start, startEpoch, end, lastEpoch, firstMs, lastMs, soundBytes + bytes);
+            return new Content(log, lineage, start, startEpoch, end, lastEpoch, firstMs, lastMs, soundBytes + bytes);
         }
 
         private static long timeOfFirst(Records records) {

@@ -115,7 +115,7 @@ final class BackupReader {
         }
         check();
         if (Part.isBeginning(number)) {
-            begin(load(number, Part.BEGIN_BYTES));
+            begin(Part.read(number, in, position()));
         } else if (number == Part.END && isInPart) {
             end(load(number, Part.END_BYTES));
         } else {
@@ -123,8 +123,8 @@ final class BackupReader {
         }
     }
 
-    private void begin(ByteBuffer bytes) throws IOException {
-        Part next = Part.decode(bytes, position());
+    private void begin(Part next) throws IOException {
+        ByteBuffer bytes = next.encode();
         if (content == null) {
             content = Content.startingWith(next);
         }
@@ -141,7 +141,7 @@ final class BackupReader {
         crc = new CRC32C();
         crc.update(bytes.duplicate());
         copy.write(bytes.array());
-        content = content.withMark(Part.BEGIN_BYTES);
+        content = content.withMark(bytes.limit());
     }
 
     private void end(ByteBuffer bytes) throws IOException {

@@ -56,7 +56,7 @@ final class LaterPart {
     private static boolean isBeginning(ByteBuffer window, int at) {
         return Part.isBeginning(window.getInt(at))
                 && at + Part.BEGIN_BYTES <= window.limit()
-                && Part.find(window.slice(at, Part.BEGIN_BYTES)).isPresent();
+                && Part.isHeader(window.slice(at, Part.BEGIN_BYTES));
     }
 
     /** A message may contain the magic number, but hardly with a valid offset after it. */

@@ -1,8 +1,14 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.RecordFormat;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Optional;
+import java.util.Arrays;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -19,23 +25,42 @@ import java.util.zip.CRC32C;
  * 36  int32   CRC-32C of all before
  * </pre>
  *
- * <p>A part that may have records of version 2 starts with "\x89RLC", and one with version 3 with "\x89RLD".
+ * <p>A part that may have records of version 2 starts with "\x89RLC", and one with version 3 with "\x89RLD". If the log has ancestors, the
+ * last letter is small, and the header continues:
+ *
+ * <pre>
+ * 40  int32   size of the lineage, with all bits inverted
+ * 44          the {@link Lineage}
+ *     int32   CRC-32C of all before
+ * </pre>
  *
  * @param log id of the records' log
+ * @param lineage of that log
  * @param from the offset of the first record
  * @param previousEpoch the epoch of the entry before; 0 for none
  * @param recordVersion the highest version of the records
  */
-public record Part(UUID log, long from, long previousEpoch, int recordVersion) {
+public record Part(UUID log, Lineage lineage, long from, long previousEpoch, int recordVersion) {
 
     private static final int BEGIN = 0x89524C42;
+    private static final int WITH_LINEAGE = 0x20;
+    private static final int FORK_BYTES = 24;
     static final int END = 0x89524C45;
+
+    /** Without a lineage. */
     static final int BEGIN_BYTES = 40;
+
     static final int END_BYTES = 16;
+
+    /** Of a log without ancestors. */
+    public Part(UUID log, long from, long previousEpoch, int recordVersion) {
+        this(log, Lineage.NONE, from, previousEpoch, recordVersion);
+    }
 
     /** Returns whether a header starts with this number. */
     static boolean isBeginning(int magic) {
-        return magic >= BEGIN && magic < BEGIN + RecordFormat.VERSION;
+        int plain = magic & ~WITH_LINEAGE;
+        return plain >= BEGIN && plain < BEGIN + RecordFormat.VERSION;
     }
 
     /** Returns whether a header may start with these bytes, which are fewer than those of its magic number. */
@@ -46,36 +71,90 @@ public record Part(UUID log, long from, long previousEpoch, int recordVersion) {
                 .equals(ByteBuffer.wrap(bytes));
     }
 
-    /** The header with its checksum. */
+    /** The header with its checksums. */
     public ByteBuffer encode() {
-        ByteBuffer bytes = ByteBuffer.allocate(BEGIN_BYTES)
-                .putInt(BEGIN + recordVersion - 1)
+        ByteBuffer bytes = ByteBuffer.allocate(
+                        BEGIN_BYTES + (lineage.isEmpty() ? 0 : 2 * Integer.BYTES + lineage.sizeInBytes()))
+                .putInt(BEGIN + recordVersion - 1 + (lineage.isEmpty() ? 0 : WITH_LINEAGE))
                 .putLong(log.getMostSignificantBits())
                 .putLong(log.getLeastSignificantBits())
                 .putLong(from)
                 .putLong(previousEpoch);
+        bytes.putInt(checksum(bytes, bytes.position()));
+        if (!lineage.isEmpty()) {
+            lineage.writeTo(bytes.putInt(~lineage.sizeInBytes()));
+            bytes.putInt(checksum(bytes, bytes.position()));
+        }
+        return bytes.flip();
+    }
+
+    private static int checksum(ByteBuffer bytes, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.array(), 0, bytes.position());
-        return bytes.putInt((int) crc.getValue()).flip();
+        crc.update(bytes.slice(0, length));
+        return (int) crc.getValue();
+    }
+
+    /** Returns whether these {@link #BEGIN_BYTES} are the intact start of a header. */
+    static boolean isHeader(ByteBuffer bytes) {
+        int summed = BEGIN_BYTES - Integer.BYTES;
+        return isBeginning(bytes.getInt(0)) && bytes.getInt(summed) == checksum(bytes, summed);
     }
 
     /**
-     * @param bytes from {@link #encode}
-     * @throws DamagedBackupException if the checksum does not match
+     * Reads the rest of a header.
+     *
+     * @param magic its first four bytes
+     * @param position of the header, for the message
+     * @throws java.io.EOFException if the stream ends inside of it
+     * @throws DamagedBackupException if a checksum does not match
      */
-    static Part decode(ByteBuffer bytes, long position) throws DamagedBackupException {
-        return find(bytes).orElseThrow(() -> DamagedBackupException.at(position, "the header of a part is damaged"));
-    }
-
-    /** The part with this header; empty if the bytes are not a valid header. */
-    static Optional<Part> find(ByteBuffer bytes) {
-        Part part = new Part(
+    static Part read(int magic, DataInput in, long position) throws IOException {
+        ByteBuffer bytes = more(ByteBuffer.allocate(Integer.BYTES).putInt(magic), BEGIN_BYTES - Integer.BYTES, in);
+        if (!isHeader(bytes)) {
+            throw damaged(position);
+        }
+        Lineage lineage = Lineage.NONE;
+        if ((magic & WITH_LINEAGE) != 0) {
+            bytes = more(bytes, 2 * Integer.BYTES, in);
+            int size = ~bytes.getInt(BEGIN_BYTES);
+            int forks = bytes.getInt(BEGIN_BYTES + Integer.BYTES);
+            // A damaged size must not look like an interrupted transfer.
+            if (forks <= 0 || size != Integer.BYTES + (long) FORK_BYTES * forks) {
+                throw damaged(position);
+            }
+            bytes = more(bytes, size, in);
+            int summed = bytes.limit() - Integer.BYTES;
+            if (bytes.getInt(summed) != checksum(bytes, summed)) {
+                throw damaged(position);
+            }
+            lineage = Lineage.readFrom(bytes.position(BEGIN_BYTES + Integer.BYTES));
+        }
+        return new Part(
                 new UUID(bytes.getLong(4), bytes.getLong(12)),
+                lineage,
                 bytes.getLong(20),
                 bytes.getLong(28),
-                bytes.getInt(0) - BEGIN + 1);
-        return Optional.of(part)
-                .filter(found -> isBeginning(bytes.getInt(0)) && found.encode().equals(bytes));
+                (magic & ~WITH_LINEAGE) - BEGIN + 1);
+    }
+
+    /** The header at the start of a stream. @throws DamagedBackupException also if the stream ends inside of it */
+    static Part read(InputStream stream) throws IOException {
+        DataInput in = new DataInputStream(stream);
+        try {
+            return read(in.readInt(), in, 0);
+        } catch (EOFException e) {
+            throw (DamagedBackupException) damaged(0).initCause(e);
+        }
+    }
+
+    private static ByteBuffer more(ByteBuffer bytes, int count, DataInput in) throws IOException {
+        byte[] all = Arrays.copyOf(bytes.array(), bytes.capacity() + count);
+        in.readFully(all, bytes.capacity(), count);
+        return ByteBuffer.wrap(all);
+    }
+
+    private static DamagedBackupException damaged(long position) {
+        return DamagedBackupException.at(position, "the header of a part is damaged");
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * Creates a node's data directory from a backup. The restored log is a new one: it gets a new id when a node becomes
- * its primary, because the original log may have continued. It keeps the offsets, epochs, times and keys of the
+ * its primary, because the original log may have continued. That log is its parent. It keeps the offsets, epochs, times and keys of the
  * original. A backup does not contain the members. The erasures in the backup are applied.
  */
 public final class Restore {
@@ -66,6 +66,7 @@ public final class Restore {
             if (reread.end() < content.end()) {
                 throw new IOException("the backup changed while it was read");
             }
+            filling.inherit(content.forked());
             return content;
         });
     }
@@ -79,7 +80,9 @@ public final class Restore {
                     Optional.empty(),
                     records -> filling.append(reader[0].content().orElseThrow(), records),
                     OutputStream.nullOutputStream());
-            return reader[0].readWhole();
+            Content content = reader[0].readWhole();
+            filling.inherit(content.forked());
+            return content;
         });
     }
 
@@ -91,11 +94,13 @@ public final class Restore {
             Content[] content = new Content[1];
             archive.read(Archive.Selection.between(from, end), (previousEpoch, records) -> {
                 if (content[0] == null) {
-                    content[0] = Content.startingWith(new Part(archive.log(), from, previousEpoch, 1));
+                    content[0] =
+                            Content.startingWith(new Part(archive.log(), archive.lineage(), from, previousEpoch, 1));
                 }
                 filling.append(content[0], records);
                 content[0] = content[0].with(records);
             });
+            filling.inherit(content[0].forked());
             filling.inherit(inherited.ages().below(end));
             return inherited
                     .rules()

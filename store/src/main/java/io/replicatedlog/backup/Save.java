@@ -6,7 +6,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -102,7 +101,7 @@ final class Save {
             if (records.first() > archive.end()) {
                 archive.accept(new Gap(held.log(), archive.end(), records.first()));
             }
-            archive.add(held.log(), held.lastEpoch(), records);
+            archive.add(held.log(), held.lineage(), held.lastEpoch(), records);
         });
         archive.finish();
         return content;
@@ -156,15 +155,19 @@ final class Save {
 
     /** Looks at the beginning of the answer, without consuming it. The reader would take another history for damage. */
     private void requireSameHistory(InputStream answer, Content held) throws IOException {
-        answer.mark(Part.BEGIN_BYTES);
-        byte[] beginning = answer.readNBytes(Part.BEGIN_BYTES);
+        answer.mark(Integer.MAX_VALUE);
+        Optional<Part> header;
+        try {
+            header = Optional.of(Part.read(answer));
+        } catch (DamagedBackupException _) {
+            header = Optional.empty(); // the reader tells damage from an interruption
+        }
         answer.reset();
-        if (beginning.length == Part.BEGIN_BYTES
-                && Part.find(ByteBuffer.wrap(beginning))
-                        .filter(part -> part.log().equals(held.log())
-                                && part.from() == held.end()
-                                && part.previousEpoch() != held.lastEpoch())
-                        .isPresent()) {
+        answer.mark(0);
+        if (header.filter(part -> part.log().equals(held.log())
+                        && part.from() == held.end()
+                        && part.previousEpoch() != held.lastEpoch())
+                .isPresent()) {
             throw new IOException(node.reverted(held.end()));
         }
     }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.syntax.Age;
@@ -428,6 +429,7 @@ class ArchiveLimitsTest {
             for (int i = 0; i < entries.size(); i += 3) {
                 writer.add(
                         log,
+                        Lineage.NONE,
                         i > 0 ? entries.get(i - 1).epoch() : Math.min(1, from),
                         SampleArchive.records(entries.subList(i, Math.min(entries.size(), i + 3))));
                 writer.finish();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.age.Ages;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.syntax.Age;
@@ -177,7 +178,7 @@ class ArchiveTest {
     @Test
     void shouldStayValidAndContinueAfterAWriterThatHasNotFinished() throws IOException {
         try (ArchiveWriter writer = new ArchiveWriter(archive)) {
-            writer.add(LOG, 1, SampleArchive.records(entries(30, 32)));
+            writer.add(LOG, Lineage.NONE, 1, SampleArchive.records(entries(30, 32)));
             assertThatThrownBy(() -> new ArchiveWriter(archive)).hasMessageContaining("Another backup");
             assertThat(read(archive, Archive.Selection.from(0))).hasSize(30);
         }

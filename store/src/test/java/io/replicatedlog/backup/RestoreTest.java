@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.age.Ages;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
@@ -97,7 +98,9 @@ class RestoreTest {
                 SegmentedLog log = new SegmentedLog(disk, NewDirectory.LIMITS)) {
             Identity identity = IdentityFile.read(disk, false).orElseThrow();
             assertThat(identity)
-                    .isEqualTo(Identity.restored(identity.node(), 9, 3).withRecords(RecordFormat.VERSION));
+                    .isEqualTo(Identity.restored(identity.node(), 9, 3)
+                            .withRecords(RecordFormat.VERSION)
+                            .descending(Lineage.NONE.forked(LOG, 9)));
             assertThat(List.of(log.start(), log.epochBefore(2), log.end())).containsExactly(2L, 1L, 9L);
         }
     }

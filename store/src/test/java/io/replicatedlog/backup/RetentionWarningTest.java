@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.RetentionAge;
 import java.util.Map;
 import java.util.UUID;
@@ -73,6 +74,6 @@ class RetentionWarningTest {
     }
 
     private static Content content(long end, long firstMs, long lastMs) {
-        return new Content(new UUID(1, 1), 0, 0, end, 1, firstMs, lastMs, 100);
+        return new Content(new UUID(1, 1), Lineage.NONE, 0, 0, end, 1, firstMs, lastMs, 100);
     }
 }

@@ -2,10 +2,14 @@ package io.replicatedlog.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.syntax.Erasure;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -32,6 +36,7 @@ public final class SampleArchive {
             for (int i = 0; i < entries.size(); i += 4) {
                 writer.add(
                         log,
+                        Lineage.NONE,
                         i > 0
                                 ? entries.get(i - 1).epoch()
                                 : Math.min(1, entries.get(0).offset()),
@@ -92,6 +97,13 @@ public final class SampleArchive {
         }
         contents.keySet().removeIf(file -> file.endsWith("lock") || file.endsWith(".lock"));
         return contents;
+    }
+
+    /** The ancestors of the log in a restored data directory. */
+    static Lineage lineageOf(Path directory) throws IOException {
+        try (Disk disk = new DirectoryDisk(directory)) {
+            return IdentityFile.read(disk, false).orElseThrow().lineage();
+        }
     }
 
     static Records records(List<Entry> entries) throws IOException {

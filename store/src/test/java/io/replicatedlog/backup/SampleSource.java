@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.age.AgeReading;
 import io.replicatedlog.age.Ages;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.log.RecordFormat;
@@ -28,6 +29,8 @@ final class SampleSource implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
 
     volatile UUID log = new UUID(1, 2);
+
+    volatile Lineage lineage = Lineage.NONE;
 
     /** From offset 0 on, also those that are trimmed. */
     volatile List<Entry> entries = List.of();
@@ -80,7 +83,8 @@ final class SampleSource implements AutoCloseable {
     }
 
     byte[] part(int from) {
-        Part header = new Part(log, from, from == 0 ? 0 : entries.get(from - 1).epoch(), RecordFormat.VERSION);
+        Part header = new Part(
+                log, lineage, from, from == 0 ? 0 : entries.get(from - 1).epoch(), RecordFormat.VERSION);
         return SampleArchive.part(header, entries.subList(from, entries.size()));
     }
 
