@@ -23,6 +23,7 @@ import io.replicatedlog.election.SampleNode.Configured;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.Log;
@@ -34,6 +35,7 @@ import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.storage.StorageChange;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -235,10 +237,12 @@ class ElectionTest {
 
     /** Otherwise, the node would reject every primary of that log after an interrupted copy. */
     @Test
-    void shouldStoreTheIdOfTheLogThatItCopies() {
+    void shouldStoreTheIdAndTheAncestorsOfTheLogThatItCopies() {
+        Lineage lineage = Lineage.NONE.forked(new UUID(4, 4), 2);
         second.delaysPages();
         start(hasNoLog(1));
-        second.grantsVote(holds(2, 5, 3));
+        second.grantsVote(new LogPosition(
+                node(2), 5, Optional.of(new Epoch(LOG, 5)), 5, 3, 5, 0, true, Optional.empty(), lineage));
         third.grantsVote(holds(3, 5, 1));
         tick();
 
@@ -248,6 +252,7 @@ class ElectionTest {
 
         assertThat(messages(log)).containsExactly("a");
         assertThat(identity.load().isOf(LOG)).isTrue();
+        assertThat(identity.load().lineage()).isEqualTo(lineage);
         assertThat(identity.load().isComplete()).isFalse();
         assertThat(identity.load().matched()).isZero();
         assertThat(identity.load().vote()).contains(new Vote(EPOCH, node(1)));

@@ -153,23 +153,6 @@ class RestoreUnderFaultsTest {
     }
 
     @Test
-    void shouldPassTheLineageToACandidateThatHasHeardFromNoPrimary() {
-        PacedCluster.forEachSeed(SEEDS, 3, paced -> {
-            Node empty = paced.nodes.get(2);
-            RestoredEntries restored = restore(paced);
-            assertAllGet(restored, paced);
-            paced.nodes.forEach(Node::kill);
-            empty.startIfDown();
-            empty.loseStorage();
-
-            paced.startAll();
-            paced.promote(empty);
-
-            assertAllGet(restored, paced);
-        });
-    }
-
-    @Test
     void shouldCountTheRestoredEntriesAsCommittedAfterARestart() {
         PacedCluster.forEachSeed(SEEDS, 3, paced -> {
             Node first = paced.nodes.get(0);

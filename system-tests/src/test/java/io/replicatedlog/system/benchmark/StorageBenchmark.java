@@ -175,7 +175,7 @@ class StorageBenchmark {
     }
 
     private static void awaitEvent(EventClient events, long offset) {
-        while (Long.parseLong(events.next().id()) < offset) {
+        while (events.next().offset() < offset) {
             // Continues with the next event.
         }
     }

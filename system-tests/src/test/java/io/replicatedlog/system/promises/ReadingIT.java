@@ -218,7 +218,7 @@ class ReadingIT {
             assertThat(events.headers())
                     .anyMatch(header ->
                             header.toLowerCase(Locale.ROOT).matches("content-type: text/event-stream; *charset=utf-8"));
-            assertThat(events.next().id()).isEqualTo("1");
+            assertThat(events.next().offset()).isEqualTo(1);
         }
     }
 
@@ -380,7 +380,7 @@ class ReadingIT {
             long end = node.client().end();
             Event last;
             try (EventClient events = new EventClient(node.url(), "?level=local&from=" + (end - 2))) {
-                assertThat(events.next().id()).isEqualTo(Long.toString(end - 2));
+                assertThat(events.next().offset()).isEqualTo(end - 2);
                 last = events.next();
                 assertThat(last.name()).isEqualTo("entry");
                 append(1);
@@ -405,7 +405,7 @@ class ReadingIT {
         try (EventClient atSecondary =
                         new EventClient(cluster.secondary(1).url(), "?level=local", "Connection: close\r\n");
                 EventClient atPrimary = new EventClient(cluster.primary().url(), "?from=1&level=local")) {
-            assertThat(atSecondary.next().id()).isEqualTo("0");
+            assertThat(atSecondary.next().offset()).isEqualTo(0);
 
             atSecondary.awaitEnd(Duration.ofSeconds(30));
 
@@ -414,7 +414,7 @@ class ReadingIT {
                     .as("the primary still has its quorum")
                     .isEqualTo("only here");
             try (EventClient again = new EventClient(cluster.secondary(1).url(), "?level=local")) {
-                assertThat(again.next().id()).as("a new stream is served").isEqualTo("0");
+                assertThat(again.next().offset()).as("a new stream is served").isEqualTo(0);
             }
         } finally {
             secondary.post("/api/test/replication_block", "{\"enable\":false}");
@@ -465,7 +465,7 @@ class ReadingIT {
             for (int i = 0; i < MAX_SUBSCRIBERS; i++) {
                 EventClient client = new EventClient(cluster.primary().url(), "");
                 open.add(client);
-                assertThat(client.next().id()).isEqualTo("0");
+                assertThat(client.next().offset()).isEqualTo(0);
             }
             try (EventClient oneTooMany = new EventClient(cluster.primary().url(), "")) {
                 assertThat(oneTooMany.status()).contains(" 429 ");
