@@ -29,7 +29,8 @@ paths:
       description: >-
         Appends a message and responds once w nodes have stored it. Several messages are stored atomically, at consecutive
         offsets. With application/x-ndjson, send a JSON string or an object with "message" or "data" on each line, and pass w
-        and timeoutMs in the query. You can call any node. A secondary forwards your request to the primary, or redirects you
+        and timeoutMs in the query. A line with a "timestamp" is rejected, unless it is an exported entry with "offset" and
+        "epoch"; only the command "import" keeps old times. You can call any node. A secondary forwards your request to the primary, or redirects you
         if you pass redirect=true (use curl --location).
       parameters:
         - $ref: "#/components/parameters/w"

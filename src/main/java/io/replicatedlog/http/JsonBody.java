@@ -2,8 +2,7 @@ package io.replicatedlog.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.replicatedlog.reading.JsonText;
+import io.replicatedlog.search.CompactJson;
 import io.replicatedlog.settings.BodyHeap;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
@@ -198,43 +197,11 @@ public final class JsonBody {
 
     /** Reads any value as a message: its JSON without white space, with the numbers as they were sent. */
     public static String data(Event first, JsonParser parser, int maxBytes) {
-        StringBuilder json = new StringBuilder();
-        int depth = 0;
-        boolean followsValue = false;
-        for (Event event = first; ; event = parser.next()) {
-            boolean isEnd = event == Event.END_OBJECT || event == Event.END_ARRAY;
-            boolean isStart = event == Event.START_OBJECT || event == Event.START_ARRAY;
-            write(event, parser, followsValue && !isEnd ? json.append(',') : json);
-            followsValue = !isStart && event != Event.KEY_NAME;
-            depth += isStart ? 1 : isEnd ? -1 : 0;
-            if (depth == 0 || json.length() > maxBytes) {
-                return checked(json.toString(), maxBytes);
-            }
-            if (depth > JsonText.MAX_DEPTH) {
-                throw new BadRequestProblem(
-                        ProblemType.INVALID_MESSAGE,
-                        "\"data\" is nested deeper than " + JsonText.MAX_DEPTH + " levels");
-            }
+        try {
+            return checked(CompactJson.read(first, parser, maxBytes), maxBytes);
+        } catch (CompactJson.TooDeepException e) {
+            throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, e.getMessage());
         }
-    }
-
-    private static void write(Event event, JsonParser parser, StringBuilder json) {
-        if (event == Event.KEY_NAME || event == Event.VALUE_STRING) {
-            JsonStringEncoder.getInstance().quoteAsString(parser.getString(), json.append('"'));
-        }
-        json.append(
-                switch (event) {
-                    case START_OBJECT -> "{";
-                    case END_OBJECT -> "}";
-                    case START_ARRAY -> "[";
-                    case END_ARRAY -> "]";
-                    case KEY_NAME -> "\":";
-                    case VALUE_STRING -> "\"";
-                    case VALUE_NUMBER -> parser.getString();
-                    case VALUE_TRUE -> "true";
-                    case VALUE_FALSE -> "false";
-                    case VALUE_NULL -> "null";
-                });
     }
 
     private static String checked(String message, int maxBytes) {

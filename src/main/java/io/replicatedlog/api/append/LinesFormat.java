@@ -5,10 +5,13 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.syntax.Backdating;
 import jakarta.enterprise.context.Dependent;
 import jakarta.json.stream.JsonParser.Event;
 import jakarta.ws.rs.Consumes;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -60,11 +63,15 @@ final class LinesFormat implements BodyFormat {
 
     private static void readLine(ByteBuffer line, AppendRequest.Builder request) {
         MessageFields fields = new MessageFields(request.maxMessageBytes(), MEMBERS);
+        Set<String> skipped = new HashSet<>();
         JsonBody.parse(line, NOT_A_LINE, (first, parser) -> {
             if (first == Event.START_OBJECT) {
                 JsonBody.readObject(parser, (name, value, rest) -> {
                     switch (name) {
-                        case "offset", "epoch", "timestamp", "by", "erased", "erasure" -> JsonBody.skip(value, rest);
+                        case "offset", "epoch", "timestamp", "by", "erased", "erasure" -> {
+                            skipped.add(name);
+                            JsonBody.skip(value, rest);
+                        }
                         default -> fields.read(name, value, rest);
                     }
                 });
@@ -72,6 +79,9 @@ final class LinesFormat implements BodyFormat {
                 fields.read("message", first, parser);
             }
         });
+        if (Backdating.isAskedBy(skipped::contains)) {
+            throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, Backdating.REJECTION);
+        }
         if (fields.message(false) == null) {
             throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, "\"message\" is missing");
         }

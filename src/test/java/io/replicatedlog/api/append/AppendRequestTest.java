@@ -202,6 +202,13 @@ class AppendRequestTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"", "\"offset\":3,", "\"epoch\":3,"})
+    void shouldRejectATimestampThatNoLogHasExported(String other) {
+        assertThatThrownBy(() -> lines("\"a\"\n{" + other + "\"timestamp\":1000,\"message\":\"b\"}", null, null))
+                .hasMessageContainingAll("Line 2", "replicated-log import");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "{\"message\":\"a\",\"message\":\"a\"}",

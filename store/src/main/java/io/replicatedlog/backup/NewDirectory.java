@@ -59,6 +59,8 @@ final class NewDirectory {
                 throw delete(disk, new IOException(e.getMessage(), e));
             } catch (IOException e) {
                 throw delete(disk, e);
+            } catch (RuntimeException e) {
+                throw delete(disk, e);
             } finally {
                 PosixFiles.giveFilesToOwnerOf(directory);
             }
@@ -78,7 +80,7 @@ final class NewDirectory {
         if (!files.isEmpty()) {
             throw new IOException(directory.toAbsolutePath().normalize() + " is not empty: it has " + files.get(0)
                     + (files.size() > 1 ? " and " + (files.size() - 1) + " more" : "")
-                    + "; restore the backup into an empty directory");
+                    + "; a new log needs an empty directory");
         }
     }
 
@@ -116,7 +118,7 @@ final class NewDirectory {
         return content;
     }
 
-    /** An empty log that receives the records of a backup. */
+    /** An empty log that receives the records of a backup or an import. */
     static final class Filling {
 
         private final SegmentedLog log;
@@ -170,13 +172,17 @@ final class NewDirectory {
             progress.accept(records);
             unforcedBytes += records.sizeInBytes();
             if (unforcedBytes >= FORCE_BYTES) {
-                log.force();
-                unforcedBytes = 0;
+                force();
             }
+        }
+
+        void force() {
+            log.force();
+            unforcedBytes = 0;
         }
     }
 
-    private static IOException delete(Disk disk, IOException cause) {
+    private static <T extends Exception> T delete(Disk disk, T cause) {
         try {
             for (String name : disk.list()) {
                 disk.delete(name);

@@ -6,6 +6,7 @@ import io.replicatedlog.cli.entries.ExportedEntry;
 import io.replicatedlog.cli.entries.InputNotes;
 import io.replicatedlog.cli.entries.Receipts;
 import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.Ending;
 import io.replicatedlog.cli.shell.InputLines;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.AppendOptions;
@@ -29,6 +30,9 @@ import picocli.CommandLine.Parameters;
 @Command(name = "append", description = "Append an entry for each line of standard input, once and in order.")
 final class AppendLines implements Callable<Integer> {
 
+    /** The default limit of a node. */
+    static final int DEFAULT_MESSAGE_BYTES = 1024 * 1024;
+
     private static final int TIMEOUT_SECONDS = 120;
     private static final int MAX_MESSAGES_UNDER_WAY = 100_000;
     private static final long MAX_BYTES_UNDER_WAY = 16L * 1024 * 1024;
@@ -38,9 +42,6 @@ final class AppendLines implements Callable<Integer> {
 
     /** After that, the time for the client to tell which lines it has sent. */
     private static final Duration ABORT_LIMIT = Duration.ofSeconds(1);
-
-    /** Ctrl-C also ends the writer of a pipe, perhaps inside a line. The signal gets this time to arrive here too. */
-    private static final long SIGNAL_DELAY_MS = 200;
 
     private final Shell shell;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -61,7 +62,7 @@ final class AppendLines implements Callable<Integer> {
             names = "--max-line-bytes",
             paramLabel = "BYTES",
             description = "The maximum message size that the nodes accept. Default: 1048576.")
-    int maxLineBytes = 1024 * 1024;
+    int maxLineBytes = DEFAULT_MESSAGE_BYTES;
 
     @Option(
             names = "--json",
@@ -137,7 +138,7 @@ final class AppendLines implements Callable<Integer> {
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);
         try {
             for (String line = input.next(); line != null; line = input.next()) {
-                if (!input.hasLineEnd() && stopped.await(SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS)) {
+                if (!input.hasLineEnd() && stopped.await(Ending.SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS)) {
                     return;
                 }
                 log.ready().toCompletableFuture().join();

@@ -55,6 +55,7 @@ final class Program {
             SaveBackup.class,
             CheckBackup.class,
             RestoreBackup.class,
+            ImportEvents.class,
             CopyBackup.class,
             PruneArchive.class,
             SalvageDirectory.class,

@@ -365,6 +365,15 @@ class EndOfCommandTest {
                     "checked only before offset 284",
                     EndOfCommandTest::copyBackup),
             new Row(
+                    "import",
+                    "@events @data",
+                    Work.CHANGE,
+                    false,
+                    "to \\S+Z",
+                    "data now has 1 entry",
+                    "the import is complete",
+                    box -> box.write("events", "{\"timestamp\":1700000000000,\"message\":\"a\"}")),
+            new Row(
                     "restore",
                     "@backup @data",
                     Work.CHANGE,
@@ -760,7 +769,7 @@ class EndOfCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"append", "check -", "restore - @data"})
+    @ValueSource(strings = {"append", "check -", "restore - @data", "import - @data"})
     void shouldFailIfItsInputFails(String line) {
         InputStream failing = new InputStream() {
             @Override

@@ -150,6 +150,12 @@ class MistypedArgumentTest {
             new Row("restore", "@backup @diary", "is not a directory"),
             new Row("restore", "@data @backup", "directory"),
             new Row("restore", "- @empty", "interrupted"),
+            new Row("import", "@events", "Give either"),
+            new Row("import", "@events @data", "is not empty"),
+            new Row("import", "@events @diary", "is not a directory"),
+            new Row("import", "@data @events", "is a directory"),
+            new Row("import", "@backup @new", "Line 1"),
+            new Row("import", "- @new", "no events"),
             new Row("reverted", "@data", "Give either"),
             new Row("reverted", "@data --refill --new-log", "Give either"),
             new Row("reverted", "@data --refill", "first one of a new log"),
@@ -226,6 +232,7 @@ class MistypedArgumentTest {
         Files.copy(Sandbox.BACKUP, folder.resolve("backup"));
         Files.createDirectory(folder.resolve("empty"));
         box.succeed("restore @backup @data");
+        box.write("events", "{\"timestamp\":1700000000000,\"message\":\"a\"}");
         if (row.arguments().contains("@archive")) {
             box.succeed("copy @backup @archive");
             box.write("archive/20260301T020000Z-7y.keep", "");

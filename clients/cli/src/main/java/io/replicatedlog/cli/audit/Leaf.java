@@ -23,11 +23,12 @@ import java.util.regex.Pattern;
  */
 public record Leaf(long offset, long timestamp, String messageHash, String stream, String writer, String erases) {
 
+    public static final int MAX_WRITER_BYTES = 256;
+
     /** More than two numbers, a hash, a stream, an encoded writer and a selection need. */
     static final int MAX_BYTES = 1_536;
 
     private static final int MAX_STREAM_CHARS = 200;
-    private static final int MAX_WRITER_BYTES = 256;
     private static final String BY = "by=";
     private static final String ERASES = "erases=";
     private static final byte[] ERASES_BYTES = ERASES.getBytes(UTF_8);

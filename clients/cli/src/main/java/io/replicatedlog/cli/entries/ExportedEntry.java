@@ -1,5 +1,6 @@
 package io.replicatedlog.cli.entries;
 
+import io.replicatedlog.syntax.Backdating;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
@@ -17,7 +18,7 @@ import java.util.Map;
 public record ExportedEntry(String stream, String message) {
 
     /** Parsson refuses more than 15 million characters by default, and a message may have more. */
-    private static final JsonParserFactory PARSERS =
+    static final JsonParserFactory PARSERS =
             Json.createParserFactory(Map.of("org.eclipse.parsson.maxParsingLimit", Integer.MAX_VALUE));
 
     /** JSON needs up to six bytes for a byte of a message. */
@@ -33,6 +34,9 @@ public record ExportedEntry(String stream, String message) {
     /** @throws IllegalArgumentException unless the line is one exported entry */
     public static ExportedEntry parse(String line) {
         JsonObject entry = object(line);
+        if (Backdating.isAskedBy(entry::containsKey)) {
+            throw new IllegalArgumentException(Backdating.REJECTION);
+        }
         if (!(entry.get("message") instanceof JsonString message)) {
             throw new IllegalArgumentException("It has no string \"message\""
                     + (entry.containsKey("data") ? "; export with read --json, not --as-json" : ""));

@@ -12,6 +12,9 @@ import java.util.function.Supplier;
  */
 public final class Ending {
 
+    /** Ctrl-C also ends the writer of a pipe, perhaps inside a line. The signal gets this time to arrive here too. */
+    public static final long SIGNAL_DELAY_MS = 200;
+
     /** Standard error may be a full pipe. */
     private static final Duration LINE_LIMIT = Duration.ofSeconds(1);
 
