@@ -2,6 +2,7 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
@@ -30,7 +31,7 @@ public final class Import {
     private int batchBytes;
 
     /** Without the batch. */
-    private Content content = Content.startingWith(new Part(UUID.randomUUID(), 0, 0, 1));
+    private Content content = Content.startingWith(new Part(UUID.randomUUID(), Lineage.NONE, 0, 0, 1));
 
     /** Of the content, at the time of its last entry. */
     private Ages ages = Ages.NONE;

@@ -2,7 +2,6 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.audit.Evidence;
 import io.replicatedlog.cli.audit.LastCheckpoint;
-import io.replicatedlog.cli.audit.Leaf;
 import io.replicatedlog.cli.audit.Sealer;
 import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.Connection;
@@ -14,11 +13,11 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogException;
+import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
@@ -57,7 +56,7 @@ final class SealLog implements Callable<Integer> {
     @Option(
             names = "--accept-replaced",
             paramLabel = "OFFSET",
-            description = "Continue although the log was replaced, and seal it again from this offset on.")
+            description = "Continue although sealed entries were lost or replaced, and seal again from this offset on.")
     Long replacedFrom;
 
     @Option(
@@ -113,7 +112,7 @@ final class SealLog implements Callable<Integer> {
                     seal(source, head, sealer);
                 }
                 isWaiting = false;
-            } catch (UnavailableException e) {
+            } catch (UnavailableException | LogReplacedException | LeafPages.RestoredException e) {
                 if (!isWaiting) {
                     shell.note("Waiting: " + e.getMessage());
                 }
@@ -158,7 +157,7 @@ final class SealLog implements Callable<Integer> {
                     sealer.commit();
                 }
             }
-        } catch (LogException | CommandFailure e) {
+        } catch (LogException | CommandFailure | LeafPages.RestoredException e) {
             sealer.commit();
             throw e;
         }
@@ -203,70 +202,22 @@ final class SealLog implements Callable<Integer> {
         return new CommandFailure("The new log has no entry to seal; accept the replacement when it has a new one");
     }
 
+    /** Shows and records each new fork. */
     private long firstToSeal(Source source, FeedPage head, Sealer sealer) throws IOException {
-        long end = sealer.end();
-        Optional<String> difference = differenceAt(end, source, head, sealer);
-        String id = head.next().logId();
-        boolean hasOtherId = end > 0 && !id.isEmpty() && !sealer.logId().isEmpty() && !id.equals(sealer.logId());
-        boolean isReplaced = difference.isPresent() || hasOtherId;
-        if (replacedFrom != null) {
-            requireAcceptable(replacedFrom, isReplaced, source, head, sealer);
-            return replacedFrom;
+        Continuation continuation = new Continuation(source, head, sealer);
+        long from = replacedFrom == null ? continuation.unasked() : continuation.accepted(replacedFrom);
+        continuation.forks().lines().stream()
+                .skip(sealer.forks().lines().size())
+                .forEach(shell::print);
+        sealer.useForks(continuation.forks());
+        if (replacedFrom == null && !head.next().logId().equals(sealer.logId())) {
+            // At once: after a crash, the new log's entries under the old id would look lost.
+            if (from < sealer.end()) {
+                sealer.add(from, from, List.of());
+            }
+            sealer.useLog(head.next().logId());
+            sealer.commit();
         }
-        if (isReplaced) {
-            throw new CommandFailure("The log was replaced: " + difference.orElse("it has another id, " + id)
-                    + (hasOtherId ? ". The evidence is of log " + sealer.logId() + ", so first check --url" : "")
-                    + ". Run audit verify; to continue, use --accept-replaced with the lowest offset that differs or"
-                    + " was removed" + (difference.isEmpty() ? ", or with " + end + " if there is none" : ""));
-        }
-        return end;
-    }
-
-    /** @param isReplaced whether the id or the end of the log shows a replacement */
-    private static void requireAcceptable(long from, boolean isReplaced, Source source, FeedPage head, Sealer sealer)
-            throws IOException {
-        Optional<String> earlier = from > sealer.end()
-                ? Optional.of("the sealed entries end at offset " + sealer.end())
-                : differenceAt(from, source, head, sealer);
-        if (earlier.isPresent()) {
-            throw new CommandFailure("--accept-replaced " + from + " is too high: " + earlier.get());
-        }
-        if (!isReplaced && (from == sealer.end() || !needsNewLeaf(from, sealer, source, head))) {
-            throw new CommandFailure("--accept-replaced " + from + " has nothing to accept: no sealed entry differs"
-                    + " at that offset. Name the lowest offset that differs, or seal without the option");
-        }
-        if (from < sealer.end() && head.start() >= head.committed()) {
-            throw new CommandFailure("The new log is empty; accept the replacement when the log has an entry");
-        }
-    }
-
-    /** Tests that the log reaches an offset, and that the entry before is the sealed one, if both still exist. */
-    private static Optional<String> differenceAt(long offset, Source source, FeedPage head, Sealer sealer)
-            throws IOException {
-        if (head.committed() < offset) {
-            return Optional.of("the log ends at offset " + head.committed() + ", not at " + offset + " or later");
-        }
-        Optional<Leaf> last = sealer.leafBefore(offset);
-        return last.isPresent() && differs(entryAt(last.get().offset(), source, head), sealer)
-                ? Optional.of("entry " + last.get().offset() + " is not what was sealed")
-                : Optional.empty();
-    }
-
-    private static LeafPages.Page entryAt(long offset, Source source, FeedPage head) {
-        return source.pages(head, 0, offset, offset + 1).next();
-    }
-
-    /** Returns whether the log still has the offset of a page, and not what was sealed there. */
-    private static boolean differs(LeafPages.Page page, Sealer sealer) throws IOException {
-        return page.leaves().isEmpty()
-                ? page.start() == page.from() && sealer.leafAt(page.from()).isPresent()
-                : !sealer.hasSealed(page.leaves().get(0));
-    }
-
-    /** As {@link #differs}, and also true for an erasure that release 0.3.0 has sealed as a message. */
-    private static boolean needsNewLeaf(long offset, Sealer sealer, Source source, FeedPage head) throws IOException {
-        LeafPages.Page page = entryAt(offset, source, head);
-        return differs(page, sealer)
-                || !page.leaves().isEmpty() && sealer.lacksErasure(page.leaves().get(0));
+        return from;
     }
 }

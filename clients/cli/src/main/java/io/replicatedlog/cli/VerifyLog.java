@@ -179,7 +179,7 @@ final class VerifyLog implements Callable<Integer> {
             Runs runs = evidence.checkAll(shell.entryProgress("Checking " + directory, evidence.size()));
             shell.ending().reached("no verdict: only the evidence is checked");
             report(directory + ": " + EntryCount.describe(evidence, runs) + ", signed by " + evidence.signer());
-            runs.breaks().forEach(line -> report(directory + ": " + line));
+            evidence.breaks(runs).forEach(line -> report(directory + ": " + line));
             SealedErasures erasures = new SealedErasures(evidence, runs, demands);
             if (erasures.reportEarly(line -> report(directory + ": " + line))) {
                 verdict = Verdict.ERASED_EARLY;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.client.internal.http.History;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -13,11 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A node that answers reads of pages from a list, which the test can change as no honest node would. Guarded by its monitor. */
 final class FakeLog implements AutoCloseable {
@@ -40,6 +44,10 @@ final class FakeLog implements AutoCloseable {
     final Set<String> asked = ConcurrentHashMap.newKeySet();
 
     volatile String id = "first";
+
+    /** The header {@code Log-Forks}; empty for none. */
+    volatile String forks = "";
+
     volatile long start;
     volatile int pageEntries = 10_000;
     volatile boolean hasMajority = true;
@@ -96,6 +104,19 @@ final class FakeLog implements AutoCloseable {
         entries.subList(end, entries.size()).clear();
     }
 
+    /** Becomes a new log, with the entries below an offset. */
+    synchronized void restore(int end) {
+        cutTo(end);
+        forks = Stream.concat(history().forks().stream(), Stream.of(new History.Fork(end, id)))
+                .map(fork -> new History.Fork(Math.min(end, fork.offset()), fork.logId()).toString())
+                .collect(Collectors.joining(","));
+        id = UUID.randomUUID().toString();
+    }
+
+    private History history() {
+        return forks.isEmpty() ? new History(id, List.of()) : History.parse(id, forks);
+    }
+
     private synchronized void answer(HttpExchange exchange) throws IOException {
         Map<String, String> query = new HashMap<>();
         for (String parameter : exchange.getRequestURI().getQuery().split("&")) {
@@ -118,7 +139,11 @@ final class FakeLog implements AutoCloseable {
         String expectedId = exchange.getRequestHeaders().getFirst("Log-Id");
         if (!hasMajority && query.get("level").equals("linearizable")) {
             send(exchange, 503, "{'detail':'No majority'}");
-        } else if (expectedId != null && !expectedId.equals(id)) {
+        } else if (expectedId != null
+                && from
+                        > history()
+                                .sharedWith(new History(expectedId, List.of()))
+                                .orElse(-1)) {
             send(exchange, 409, "{'type':'log-replaced','detail':'Another log'}");
         } else if (from < start) {
             send(exchange, 410, "{'type':'trimmed','start':" + start + "}");
@@ -157,6 +182,9 @@ final class FakeLog implements AutoCloseable {
         try (exchange) {
             byte[] body = json.replace('\'', '"').getBytes(UTF_8);
             exchange.getResponseHeaders().add("Log-Id", id);
+            if (!forks.isEmpty()) {
+                exchange.getResponseHeaders().add("Log-Forks", forks);
+            }
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
         }

@@ -144,15 +144,32 @@ class AuditIT {
 
             pay(node, 20, 32); // the same messages, at another time
             assertThat(run(1, VERIFY)).contains(urls + ": entry 20 is not what was sealed: another time");
-            assertThat(run(1, SEAL)).contains("The log was replaced: entry 29 is not what was sealed");
+            assertThat(run(1, SEAL)).contains("The log was replaced: entries 20 to 29 were lost");
 
             assertThat(run(0, SEAL + " --accept-replaced 20 && " + VERIFY))
-                    .contains("entries 20 to 29 were superseded at leaf 30", urls + ": 32 entries match");
+                    .contains(
+                            "fork at offset 20: log ",
+                            "entries 20 to 29 were superseded at leaf 30",
+                            urls + ": 32 entries match");
             run(0, PROGRAM + " trim 5 --yes && " + PROGRAM + " backup trimmed.backup");
         }
         assertThat(run(0, verifyBackup("trimmed.backup"))).contains("entries 0 to 4 were trimmed", "27 entries match");
         assertThat(run(1, verifyBackup("trimmed.backup").replace("0s", "1d")))
                 .contains("entry 0 was trimmed too early");
+        restoreCompleteBackup();
+    }
+
+    private void restoreCompleteBackup() throws Exception {
+        try (LibertyNode node = LibertyCluster.node("audit", "restored-again", Map.of())) {
+            run(0, PROGRAM + " restore trimmed.backup '" + node.data() + "'");
+            node.launch().awaitReady();
+            await().atMost(PATIENCE).until(node::leads);
+            urls = node.url();
+            pay(node, 32, 34);
+
+            assertThat(run(0, SEAL)).startsWith("fork at offset 32: log ").contains("sealed 2 new entries");
+            assertThat(run(0, VERIFY)).contains("fork at offset 20", "fork at offset 32", "29 entries match");
+        }
     }
 
     private static String verifyBackup(String file) {

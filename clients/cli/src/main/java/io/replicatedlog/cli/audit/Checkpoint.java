@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 /**
  * The signed size and root of a tree, as in tlog-checkpoint. The origin is the name of the key.
  *
- * @param extension further lines, each with its line end. Only evidence of chosen streams has some: its streams, and its {@link Runs}
+ * @param extension further lines, each with its line end. Evidence of chosen streams has its streams and its {@link Runs} there.
+ *     The {@link Forks} follow
  * @param note the text with its signatures
  */
 record Checkpoint(long size, byte[] root, String extension, String note) {
@@ -26,9 +27,9 @@ record Checkpoint(long size, byte[] root, String extension, String note) {
         return new Checkpoint(size, root, extension, SignedNote.sign(text, key));
     }
 
-    /** Empty for the whole log. */
-    static String extension(ChosenStreams streams, Runs runs) {
-        return streams.isWholeLog() ? "" : STREAMS + streams + "\n" + runs.signedText();
+    /** Empty for a whole log that was never restored. */
+    static String extension(ChosenStreams streams, Runs runs, Forks forks) {
+        return (streams.isWholeLog() ? "" : STREAMS + streams + "\n" + runs.signedText()) + forks.signedText();
     }
 
     ChosenStreams streams() {
@@ -42,6 +43,17 @@ record Checkpoint(long size, byte[] root, String extension, String note) {
     /** The runs of evidence of chosen streams. */
     Runs runs() {
         return Runs.parseSigned(extension, size);
+    }
+
+    Forks forks() {
+        return Forks.parseSigned(extension);
+    }
+
+    /** Returns whether later seals have added leaves, runs or forks to get the other one. */
+    boolean isOlderThan(Checkpoint other) {
+        return size < other.size
+                || runs().isOlderThan(other.runs())
+                || forks().logs().size() < other.forks().logs().size();
     }
 
     /**

@@ -80,7 +80,8 @@ public final class Evidence {
         }
         SignerKey key = SignerKey.generate(origin);
         key.save(keyFile);
-        Checkpoint empty = Checkpoint.sign(0, Merkle.root(List.of()), Checkpoint.extension(streams, new Runs()), key);
+        Checkpoint empty =
+                Checkpoint.sign(0, Merkle.root(List.of()), Checkpoint.extension(streams, new Runs(), Forks.NONE), key);
         FileSteps steps = new FileSteps();
         try (DurableFiles files = new DurableFiles(directory, steps)) {
             files.put(VERIFIER, (key.verifier() + "\n").getBytes(UTF_8));
@@ -145,6 +146,14 @@ public final class Evidence {
             }
         }
         return runs;
+    }
+
+    /** A line for each fork, and for each gap and replacement that the auditor has accepted. */
+    public List<String> breaks(Runs runs) {
+        Forks forks = checkpoint.forks();
+        List<String> accepted = runs.breaks(run -> forks.hasOneAt(run.offset())
+                && (run.index() == 0 || leaf(run.index() - 1).offset() < run.offset()));
+        return Stream.concat(forks.lines().stream(), accepted.stream()).toList();
     }
 
     /** The runs from their file. Reads all leaves instead if the file is missing or does not lead to the last leaf. */

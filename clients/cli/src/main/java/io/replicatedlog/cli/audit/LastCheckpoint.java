@@ -71,7 +71,7 @@ public final class LastCheckpoint {
         }
         Checkpoint last = Checkpoint.open(
                 SavedText.read(file.get()) + "\n", key, file.get().toString());
-        boolean isOlder = present.size() < last.size() || present.runs().isOlderThan(last.runs());
+        boolean isOlder = present.isOlderThan(last);
         if (isOlder || !continues(evidence, last)) {
             throw new EvidenceException(directory.resolve(Evidence.CHECKPOINT)
                     + (isOlder ? " is older than" : " does not continue")
@@ -79,7 +79,7 @@ public final class LastCheckpoint {
                     + ", and " + file.get() + " has " + Words.count(last.size())
                     + ". Nothing was signed; copy that file over the checkpoint, and run audit verify");
         }
-        if (present.size() > last.size() || last.runs().isOlderThan(present.runs())) {
+        if (last.isOlderThan(present)) {
             store(present);
         }
     }

@@ -7,6 +7,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -125,15 +126,19 @@ public final class Runs {
         return current;
     }
 
-    /** A line for each gap and each replacement that the auditor has accepted. */
-    public List<String> breaks() {
+    /**
+     * A line for each gap and each replacement that the auditor has accepted.
+     *
+     * @param isLossless tests whether a run begins at a fork, and supersedes no leaf
+     */
+    List<String> breaks(Predicate<Run> isLossless) {
         List<String> lines = new ArrayList<>();
         long expected = 0;
         for (int i = 0; i < starts.size(); i++) {
             Run run = run(i);
             if (run.offset() > expected) {
                 lines.add("accepted gap: " + Words.entries(expected, run.offset()) + " never sealed");
-            } else if (run.offset() < expected) {
+            } else if (run.offset() < expected && !isLossless.test(run)) {
                 lines.add("accepted replacement: " + Words.entries(run.offset(), expected) + " superseded at leaf "
                         + run.index());
             }

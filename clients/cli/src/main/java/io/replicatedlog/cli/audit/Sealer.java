@@ -38,6 +38,7 @@ public final class Sealer implements Closeable {
     private volatile Evidence evidence;
 
     private String logId;
+    private Forks forks;
 
     private Sealer(Path directory, SignerKey key, LastCheckpoint last, FileChannel lock, FileSteps steps)
             throws IOException {
@@ -50,6 +51,7 @@ public final class Sealer implements Closeable {
         this.runs = evidence.runs();
         this.writers = new WriterRanges(evidence);
         this.logId = evidence.note(LOG_ID).strip();
+        this.forks = evidence.checkpoint().forks();
         this.files = new DurableFiles(directory, steps);
         this.tiles = new TileWriter(evidence.tree(), files);
     }
@@ -135,6 +137,15 @@ public final class Sealer implements Closeable {
         logId = id;
     }
 
+    public Forks forks() {
+        return forks;
+    }
+
+    /** Sets the forks that the next commit signs. */
+    public void useForks(Forks all) {
+        forks = all;
+    }
+
     /** Adds the next entry of the whole log. */
     public void add(Leaf leaf) {
         add(leaf.offset(), leaf.offset() + 1, List.of(leaf));
@@ -179,7 +190,7 @@ public final class Sealer implements Closeable {
      */
     public void commit() throws IOException {
         byte[] root = tiles.finish();
-        String extension = Checkpoint.extension(streams(), runs);
+        String extension = Checkpoint.extension(streams(), runs, forks);
         if (streams().isWholeLog()) {
             putIfChanged(Evidence.RUNS, runs.text());
         }
@@ -188,9 +199,7 @@ public final class Sealer implements Closeable {
             putIfChanged(LOG_ID, logId + "\n");
         }
         files.force();
-        if (tiles.size() > size()
-                || !streams().isWholeLog()
-                        && !extension.equals(evidence.checkpoint().extension())) {
+        if (tiles.size() > size() || !extension.equals(evidence.checkpoint().extension())) {
             requireExtension(tiles.size(), root);
             files.put(
                     Evidence.CHECKPOINT,

@@ -135,6 +135,7 @@ final class ChosenPages implements LeafPages {
                 }
                 return e.start().getAsLong();
             }
+            LeafPages.requireLog(page, logId);
             LeafPages.requireStart(page, claimedStart);
             if (page.start() <= heldEnd) {
                 if (page.next().offset() <= heldEnd) {

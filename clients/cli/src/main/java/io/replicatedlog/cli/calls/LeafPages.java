@@ -46,12 +46,27 @@ public interface LeafPages {
         }
     }
 
+    /** A restored log has sent a page in the place of its ancestor. The caller must first learn where it forks. */
+    final class RestoredException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        RestoredException() {
+            super("The log was restored while it was read; the next attempt continues");
+        }
+    }
+
     boolean hasNext();
 
     Page next();
 
     /** Asks for the start once more, because no page follows a trim of the last entries in the range. */
     void confirmStart();
+
+    static void requireLog(FeedPage page, String logId) {
+        if (!logId.isEmpty() && !logId.equals(page.next().logId())) {
+            throw new RestoredException();
+        }
+    }
 
     /** The start of a log never goes back. */
     static void requireStart(FeedPage page, long claimedStart) {

@@ -58,6 +58,7 @@ final class WholeLogPages implements LeafPages {
             fetch(start, PageSizes.FIRST_PAGE_ENTRIES);
             return new Page(from, start, start, List.of(), List.of());
         }
+        LeafPages.requireLog(page, logId);
         LeafPages.requireStart(page, claimedStart);
         int count = (int) Math.min(page.entries().size(), end - from);
         if (count == 0) {
