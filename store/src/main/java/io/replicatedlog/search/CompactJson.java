@@ -19,7 +19,7 @@ public final class CompactJson {
      * @throws TooDeepException if searches could not read the value
      */
     public static String read(Event first, JsonParser parser, int maxChars) throws TooDeepException {
-        StringBuilder json = new StringBuilder();
+        StringBuilder json = new StringBuilder(128);
         int depth = 0;
         boolean followsValue = false;
         for (Event event = first; ; event = parser.next()) {

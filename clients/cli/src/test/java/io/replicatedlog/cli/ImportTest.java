@@ -101,6 +101,14 @@ class ImportTest {
         assertThat(run("{'message':'m','timestamp':" + time + "}").out()).contains("from 2020-01-01T00:00:00.123Z");
     }
 
+    @Test
+    void shouldReadShortTimes() {
+        assertThat(
+                        run("{'message':'m','timestamp':'2020-01-01T00:00-01:00'}\n{'message':'m','timestamp':'2020-01-01T01:00:00.5Z'}")
+                                .out())
+                .contains("from 2020-01-01T01:00:00Z to 2020-01-01T01:00:00.500Z");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'timestamp':'2019-12-31T23:59:59.999Z','message':'m'}      | is before that of line 1

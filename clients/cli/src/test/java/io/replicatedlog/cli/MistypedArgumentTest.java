@@ -155,7 +155,7 @@ class MistypedArgumentTest {
             new Row("import", "@events @diary", "is not a directory"),
             new Row("import", "@data @events", "is a directory"),
             new Row("import", "@backup @new", "Line 1"),
-            new Row("import", "- @new", "no events"),
+            new Row("import", "/dev/null @new", "no events"),
             new Row("reverted", "@data", "Give either"),
             new Row("reverted", "@data --refill --new-log", "Give either"),
             new Row("reverted", "@data --refill", "first one of a new log"),

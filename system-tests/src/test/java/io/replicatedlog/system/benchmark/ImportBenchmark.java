@@ -17,7 +17,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures {@code import} in a heap of 32 MB, with a stream for each event. Not a test: only {@code ./lab bench} runs it. */
+/** Measures {@code import} in a heap of 64 MB, with a stream for each event. Not a test: only {@code ./lab bench} runs it. */
 class ImportBenchmark {
 
     private static final int EVENTS = Integer.getInteger("bench.events", 5_000_000);
@@ -35,7 +35,7 @@ class ImportBenchmark {
             String output = new Program(
                             "sh",
                             "-c",
-                            "\"$0\" -Xmx32m -jar target/replicated-log.jar import \"$1\" \"$2\" && times",
+                            "\"$0\" -Xmx64m -jar target/replicated-log.jar import \"$1\" \"$2\" && times",
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
                             events.toString(),

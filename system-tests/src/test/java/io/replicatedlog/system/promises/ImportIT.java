@@ -53,8 +53,8 @@ class ImportIT {
                     .untilAsserted(() -> assertThat(log.messages("mail-1")).containsExactly("recent"));
             assertThat(log.post("/api/v1/trim", "{\"before\":4}").status()).isEqualTo(409);
 
-            assertThat(appendTo(log, "{\"order-1\":0}").status()).isEqualTo(412);
-            assertThat(appendTo(log, "{\"order-1\":2}").status()).isEqualTo(200);
+            assertThat(appendTo(log, "{\"order-1\":2}").status()).isEqualTo(412);
+            assertThat(appendTo(log, "{\"order-1\":3}").status()).isEqualTo(200);
             assertThat(log.messages("order-1")).containsExactly("placed", "paid", "shipped");
             assertThat(run(node, "trim", "2", "--yes")).contains("Deleted 2 entries");
 

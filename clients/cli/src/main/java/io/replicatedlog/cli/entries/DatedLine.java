@@ -11,14 +11,13 @@ import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParser.Event;
 import java.io.StringReader;
 import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.format.ResolverStyle;
-import java.time.temporal.ChronoField;
-import java.time.temporal.TemporalAccessor;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.NoSuchElementException;
+import java.util.function.IntUnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** One line in the input of {@code import}: the members of an NDJSON append or of an export, with a {@code timestamp}. */
 final class DatedLine {
@@ -26,16 +25,11 @@ final class DatedLine {
     /** A time in March 1973. Every time in seconds is lower. */
     private static final long MIN_NUMBER_MS = 100_000_000_000L;
 
-    /** ISO 8601, and the offsets that databases write, such as {@code +01} and {@code +0100}. */
-    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
-            .parseCaseInsensitive()
-            .appendPattern("uuuu-MM-dd'T'")
-            .append(DateTimeFormatter.ISO_LOCAL_TIME)
-            .appendPattern("[ ][XXX][XX][X]")
-            .toFormatter(Locale.ROOT)
-            .withResolverStyle(ResolverStyle.STRICT);
+    /** ISO 8601, also as databases write it. A {@code DateTimeFormatter} would take longer than all other work on a line. */
+    private static final Pattern TIME = Pattern.compile(
+            "(\\d{4})-(\\d\\d)-(\\d\\d)[Tt ](\\d\\d):(\\d\\d)(?::(\\d\\d)(?:\\.(\\d{1,3})\\d*+)?)? ?([Zz]|[+-][\\d:]++)?");
 
-    private static final int DATE_CHARS = 10;
+    private static final String NO_TIME = "is neither milliseconds since 1970 nor a time like 2024-12-24T18:00:00Z";
     private static final int MAX_SHOWN_CHARS = 60;
 
     private final int maxMessageBytes;
@@ -174,19 +168,26 @@ final class DatedLine {
         }
         try {
             return timeOfText(text);
-        } catch (DateTimeException | ArithmeticException e) {
-            throw badTime(text, "is neither milliseconds since 1970 nor a time like 2024-12-24T18:00:00Z", e);
+        } catch (DateTimeException e) {
+            throw badTime(text, NO_TIME, e);
         }
     }
 
     private static long timeOfText(String text) {
-        boolean hasSpace = text.startsWith(" ", DATE_CHARS);
-        TemporalAccessor time =
-                TIME.parse(hasSpace ? text.substring(0, DATE_CHARS) + "T" + text.substring(DATE_CHARS + 1) : text);
-        if (!time.isSupported(ChronoField.OFFSET_SECONDS)) {
+        Matcher parts = TIME.matcher(text);
+        if (!parts.matches()) {
+            throw badTime(text, NO_TIME, null);
+        }
+        String zone = parts.group(8);
+        if (zone == null) {
             throw badTime(text, "has no zone; add Z for UTC, or an offset like +01:00", null);
         }
-        long ms = Instant.from(time).toEpochMilli();
+        IntUnaryOperator number =
+                group -> parts.start(group) < 0 ? 0 : Integer.parseInt(text, parts.start(group), parts.end(group), 10);
+        long seconds = LocalDate.of(number.applyAsInt(1), number.applyAsInt(2), number.applyAsInt(3))
+                .atTime(number.applyAsInt(4), number.applyAsInt(5), number.applyAsInt(6))
+                .toEpochSecond(ZoneOffset.of(zone.toUpperCase(Locale.ROOT)));
+        long ms = 1000 * seconds + number.applyAsInt(7) * Math.powExact(10, 3 - (parts.end(7) - parts.start(7)));
         if (ms < 0) {
             throw badTime(text, "is before 1970", null);
         }
