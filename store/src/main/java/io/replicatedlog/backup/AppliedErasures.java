@@ -1,8 +1,8 @@
 package io.replicatedlog.backup;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How far erasures have reached every part that an archive ever had, from the file {@code .applied}. It tells whether parts that were
@@ -15,14 +15,16 @@ record AppliedErasures(long before, long waitingFrom) {
 
     private static final String FILE = ".applied";
 
-    static AppliedErasures of(Path directory) throws IOException {
-        List<String> lines = ArchiveWriter.lines(directory.resolve(FILE));
+    static AppliedErasures of(Archive archive) throws IOException {
+        Optional<ArchivedLogs.State> state = archive.logs().state(archive.log(), FILE);
+        List<String> lines = state.isPresent() ? ArchiveWriter.lines(state.get().file()) : List.of();
         List<Long> numbers = lines.stream()
                 .filter(line -> line.matches("[0-9]{1,18}"))
                 .map(Long::valueOf)
                 .toList();
         return new AppliedErasures(
-                numbers.isEmpty() ? 0 : numbers.getFirst(), numbers.size() < 2 ? Long.MAX_VALUE : numbers.get(1));
+                numbers.isEmpty() ? 0 : Math.min(numbers.getFirst(), state.get().before()),
+                numbers.size() < 2 || numbers.get(1) >= state.get().before() ? Long.MAX_VALUE : numbers.get(1));
     }
 
     /** Returns whether a part has left the archive before its erasures were applied. */
@@ -46,6 +48,7 @@ record AppliedErasures(long before, long waitingFrom) {
 
     void store(ArchiveWriter writer) throws IOException {
         writer.store(
-                FILE, waitingFrom == Long.MAX_VALUE ? List.of("" + before) : List.of("" + before, "" + waitingFrom));
+                writer.state(FILE),
+                waitingFrom == Long.MAX_VALUE ? List.of("" + before) : List.of("" + before, "" + waitingFrom));
     }
 }

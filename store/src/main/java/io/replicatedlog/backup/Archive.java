@@ -1,8 +1,6 @@
 package io.replicatedlog.backup;
 
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
-
+import java.util.Set;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
@@ -18,20 +16,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * A backup in a directory of files that only a {@link Rewrite} or a {@link Merge} replaces: {@link PartFile}s, their lists of erasures ({@link Summary}),
  * {@link Gap}s and {@link AgeFile}s. Files with other names are ignored. Parts may overlap, as after two machines have saved the same entries.
- * A backup file is read as an archive with one part. Immutable.
+ * An instance is one of the directory's {@link ArchivedLogs}. A backup file is read as an archive with one part. Immutable.
  */
 public final class Archive {
 
+    private final ArchivedLogs logs;
     private final Path path;
     private final UUID log;
 
@@ -75,8 +72,9 @@ public final class Archive {
         }
     }
 
-    private Archive(Path path, UUID log, List<PartFile> parts, List<Gap> accepted, Optional<List<Erasure>> ofFile) {
-        this.path = path;
+    Archive(ArchivedLogs logs, UUID log, List<PartFile> parts, List<Gap> accepted, Optional<List<Erasure>> ofFile) {
+        this.logs = logs;
+        this.path = logs.path();
         this.log = log;
         this.parts = parts;
         this.accepted = accepted;
@@ -89,19 +87,13 @@ public final class Archive {
     }
 
     /**
-     * Lists a directory, or checks a whole backup file.
+     * Lists a directory, or checks a whole backup file. Of several logs, it opens the one that was backed up last.
      *
-     * @throws ArchiveException without a part, or with a part of another log
+     * @throws ArchiveException without a part, or with a part of an unrelated log
      */
     public static Archive open(Path path) throws IOException {
         if (Files.isDirectory(path)) {
-            // A listing during a merge can miss the new part and the deleted ones; the next one has the new part.
-            return of(
-                            path,
-                            Stream.concat(list(path).stream(), list(path).stream())
-                                    .distinct()
-                                    .sorted()
-                                    .toList())
+            return find(path)
                     .orElseThrow(() -> new ArchiveException("The directory " + path + " has no part of an archive"));
         }
         if (Files.exists(path) && !Files.isRegularFile(path)) {
@@ -124,7 +116,7 @@ public final class Archive {
                     Long.MAX_VALUE,
                     summary.erasures().size());
             return new Archive(
-                    path,
+                    ArchivedLogs.of(all, content.lineage()),
                     all.log(),
                     List.of(all),
                     List.of(new Gap(all.log(), 0, all.from())),
@@ -134,38 +126,43 @@ public final class Archive {
         }
     }
 
+    /**
+     * As {@link #open(Path)}.
+     *
+     * @param log one of the archive's logs; empty for the one that was backed up last
+     */
+    public static Archive open(Path path, Optional<UUID> log) throws IOException {
+        Archive latest = open(path);
+        return log.isEmpty() || log.get().equals(latest.log)
+                ? latest
+                : latest.logs
+                        .archiveOf(log.get())
+                        .orElseThrow(() -> new ArchiveException(
+                                path + " has no entry of log " + log.get() + "; " + Forks.choices(latest)));
+    }
+
     /** Empty if the directory has no part. */
     static Optional<Archive> find(Path directory) throws IOException {
-        return of(directory, list(directory));
+        return ArchivedLogs.in(directory).latest();
     }
 
-    private static List<Path> list(Path directory) throws IOException {
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.sorted().toList();
-        }
+    ArchivedLogs logs() {
+        return logs;
     }
 
-    private static Optional<Archive> of(Path directory, List<Path> files) throws ArchiveException {
-        List<PartFile> parts =
-                files.stream().flatMap(file -> PartFile.parse(file).stream()).toList();
-        if (parts.isEmpty()) {
-            return Optional.empty();
-        }
-        UUID log = parts.stream().collect(groupingBy(PartFile::log, TreeMap::new, counting())).entrySet().stream()
-                .max(Map.Entry.comparingByValue())
-                .orElseThrow()
-                .getKey();
-        for (PartFile part : parts) {
-            if (!part.log().equals(log)) {
-                throw new ArchiveException(part.file() + " is a part of another log; the other parts are of log " + log
-                        + ". Give each log a directory of its own");
-            }
-        }
-        List<Gap> accepted = files.stream()
-                .flatMap(file -> Gap.parse(file).stream())
-                .filter(gap -> gap.log().equals(log))
-                .toList();
-        return Optional.of(new Archive(directory, log, parts, accepted, Optional.empty()));
+    /** The other logs in the directory. */
+    List<Archive> others() {
+        return logs.all().stream().filter(other -> !other.log.equals(log)).toList();
+    }
+
+    /** The offset below which another log in the directory has the same entries. */
+    long sharedWith(Archive other) {
+        return logs.shared(log, other.log).orElse(0);
+    }
+
+    /** The file in which runs keep what they know of this log. */
+    Path state(String name) {
+        return path.resolve(logs.stateName(log, name));
     }
 
     Path path() {
@@ -176,19 +173,14 @@ public final class Archive {
         return log;
     }
 
-    /** The ancestors of the log. Every part has them, so a damaged one is skipped. */
-    Lineage lineage() throws IOException {
-        for (PartFile part : parts.reversed()) {
-            try (FileChannel file = FileChannel.open(part.file())) {
-                return header(part, file).lineage();
-            } catch (DamagedBackupException | ArchiveException | NoSuchFileException _) {
-                // A read of that part names the fault.
-            }
-        }
-        if (Files.notExists(last().file())) {
-            return open(path).lineage(); // merged meanwhile
-        }
-        throw new ArchiveException(last().file() + " is damaged at its header");
+    /** The ancestors of the log. */
+    public Lineage lineage() {
+        return logs.lineageOf(log).orElseThrow();
+    }
+
+    /** The ancestors of the log that has written a part. */
+    Lineage lineageOf(PartFile part) {
+        return logs.lineageOf(part.log()).orElseThrow();
     }
 
     public long start() {
@@ -317,7 +309,7 @@ public final class Archive {
             if (part.erasures() == 0 || part.end() <= from || part.from() >= end) {
                 continue;
             }
-            if (part.end() > end) {
+            if (part.end() > end || ofFile.isEmpty() && !part.equals(part.whole())) {
                 readErasures(part, from, end, entry -> entry.asErasure().ifPresent(all::add));
             } else {
                 Optional<List<Erasure>> listed = ofFile.isPresent() ? ofFile : Summary.listed(part.file());
@@ -347,12 +339,12 @@ public final class Archive {
         return has[0];
     }
 
-    /** Passes on the entries from an offset on that are erasures, in order. */
-    void readErasures(long from, Consumer<Entry> receiver) throws IOException {
+    /** Passes on the entries in {@code [from, end)} that are erasures, in order. */
+    void readErasures(long from, long end, Consumer<Entry> receiver) throws IOException {
         long next = from;
         for (PartFile part : parts) {
-            if (part.erasures() > 0 && part.end() > next) {
-                readErasures(part, next, part.end(), receiver);
+            if (part.erasures() > 0 && part.end() > next && part.from() < end) {
+                readErasures(part, next, end, receiver);
                 next = part.end();
             }
         }
@@ -410,22 +402,34 @@ public final class Archive {
         read(part, 0, part.end(), reader);
     }
 
-    /** Checks every byte of every part, and that names and lists say the truth. @return a line for each fault */
+    /** Checks every byte of the parts of all logs, and that names and lists say the truth. @return a line for each fault */
     public List<String> check(BackupFile.Reader progress) throws IOException {
+        List<String> faults = check(_ -> true, progress);
+        Set<PartFile> checked = Set.copyOf(parts);
+        for (Archive other : others()) {
+            faults.addAll(other.check(part -> part.log().equals(other.log) && !checked.contains(part), progress));
+        }
+        return faults.stream().distinct().toList();
+    }
+
+    private List<String> check(Predicate<PartFile> isChosen, BackupFile.Reader progress) throws IOException {
         List<String> faults = new ArrayList<>();
         gaps().stream().filter(gap -> !isAccepted(gap)).map(this::missing).forEach(faults::add);
         History history = new History();
-        for (PartFile part : parts) {
+        for (PartFile part : parts.stream().filter(isChosen).toList()) {
             try {
-                Summary summary = summarize(part, (previousEpoch, records) -> {
-                    history.add(part.file(), previousEpoch, records);
+                PartFile whole = part.whole();
+                Summary summary = summarize(whole, (previousEpoch, records) -> {
+                    if (records.first() < part.end()) {
+                        history.add(part.file(), previousEpoch, within(records, 0, part.end()));
+                    }
                     progress.read(records);
                 });
-                boolean isTrue =
-                        PartFile.in(path, log, part.from(), part.end(), summary).equals(part.file())
-                                && Summary.listed(part.file())
-                                        .orElse(summary.erasures())
-                                        .equals(summary.erasures());
+                boolean isTrue = PartFile.in(path, part.log(), part.from(), whole.end(), summary)
+                                .equals(part.file())
+                        && Summary.listed(part.file())
+                                .orElse(summary.erasures())
+                                .equals(summary.erasures());
                 if (!isTrue) {
                     faults.add(part.file() + " has other times or erasures than its name and its list say");
                 }
@@ -438,7 +442,14 @@ public final class Archive {
 
     /** Checks the last part. @return what a further part continues */
     Content tail() throws IOException {
-        return read(last(), end(), end(), (previousEpoch, records) -> {});
+        Content[] content = new Content[1];
+        read(last(), (previousEpoch, records) -> {
+            if (content[0] == null) {
+                content[0] = Content.startingWith(new Part(log, lineage(), records.first(), previousEpoch, 1));
+            }
+            content[0] = content[0].with(records);
+        });
+        return content[0];
     }
 
     private Summary summarize(PartFile part, Reader reader) throws IOException {
@@ -451,17 +462,19 @@ public final class Archive {
     }
 
     /** Sees one version of the part, even if it is replaced or merged meanwhile. */
-    private Content read(PartFile part, long from, long end, Reader reader) throws IOException {
+    void read(PartFile part, long from, long end, Reader reader) throws IOException {
         FileChannel file;
         try {
             file = FileChannel.open(part.file());
         } catch (NoSuchFileException e) {
-            PartFile merged = (ofFile.isPresent() ? this : open(path))
-                    .parts.stream()
-                            .filter(other -> other.contains(part) && !other.equals(part))
+            PartFile merged = (ofFile.isPresent() ? logs : ArchivedLogs.in(path))
+                    .parts().stream()
+                            .filter(other ->
+                                    other.contains(part) && !other.file().equals(part.file()))
                             .max(Comparator.comparingLong(other -> other.end() - other.from()))
                             .orElseThrow(() -> e);
-            return read(merged, Math.max(from, part.from()), Math.min(end, part.end()), reader);
+            read(merged, Math.max(from, part.from()), Math.min(end, part.end()), reader);
+            return;
         }
         try (file) {
             long[] epoch = {header(part, file).previousEpoch()};
@@ -477,26 +490,29 @@ public final class Archive {
             if (ofFile.isPresent() && content.end() < part.end()) {
                 throw new ArchiveException("the backup changed while it was read");
             }
-            if (ofFile.isEmpty() && (content.end() != part.end() || content.soundBytes() != file.size())) {
-                throw new ArchiveException(part.file() + " is damaged: it does not end at offset " + part.end());
+            if (ofFile.isEmpty() && (content.end() != part.whole().end() || content.soundBytes() != file.size())) {
+                throw new ArchiveException(part.file() + " is damaged: it does not end at offset "
+                        + part.whole().end());
             }
-            return content;
         } catch (DamagedBackupException e) {
             throw new ArchiveException(part.file() + " is " + e.getMessage(), e);
         }
     }
 
-    private static Part header(PartFile part, FileChannel file) throws IOException {
+    private Part header(PartFile part, FileChannel file) throws IOException {
         Part header = Part.read(Channels.newInputStream(file));
         file.position(0);
         if (!header.log().equals(part.log()) || header.from() != part.from()) {
             throw new ArchiveException(part.file() + " is not what its name says: it starts at offset " + header.from()
                     + " of log " + header.log());
         }
+        if (!header.lineage().equals(lineageOf(part))) {
+            throw new ArchiveException(part.file() + " names other ancestors of its log than the archive does");
+        }
         return header;
     }
 
-    private static Records within(Records records, long from, long end) {
+    static Records within(Records records, long from, long end) {
         long first = Math.min(Math.max(from, records.first()), records.end());
         return records.from(first).before(Math.min(Math.max(end, first), records.end()));
     }

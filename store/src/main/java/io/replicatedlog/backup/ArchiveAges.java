@@ -7,8 +7,6 @@ import io.replicatedlog.age.Ages;
 import io.replicatedlog.identity.CheckedText;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -99,23 +97,20 @@ public final class ArchiveAges {
 
     /** The stored ages of the offsets that the archive has reached. None for a backup file. */
     static ArchiveAges of(Archive archive) throws IOException {
-        Path directory = archive.path();
-        Optional<String> text;
-        try {
-            text = Files.isDirectory(directory)
-                    ? CheckedText.decode(Files.readAllBytes(directory.resolve(FILE)))
-                    : Optional.empty();
-        } catch (NoSuchFileException e) {
+        Optional<ArchivedLogs.State> state = archive.logs().state(archive.log(), FILE);
+        if (state.isEmpty()) {
             return NONE;
         }
-        String head = head(archive.log());
-        return text.filter(all -> all.startsWith(head))
-                .map(all -> parse(all.substring(head.length())).below(archive.end()))
+        String head = head(state.get().log());
+        return CheckedText.decode(Files.readAllBytes(state.get().file()))
+                .filter(all -> all.startsWith(head))
+                .map(all -> parse(all.substring(head.length()))
+                        .below(Math.min(archive.end(), state.get().before())))
                 .orElse(NONE);
     }
 
     void store(ArchiveWriter writer, UUID log) throws IOException {
-        writer.store(FILE, CheckedText.encode(head(log) + text()));
+        writer.store(writer.state(FILE), CheckedText.encode(head(log) + text()));
     }
 
     private static String head(UUID log) {

@@ -2,6 +2,7 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.age.AgeReading;
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.syntax.Age;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** One backup into an archive: it adds the new entries, removes erased messages, merges small parts and uploads. Not thread-safe. */
 public final class ArchiveBackup {
@@ -94,7 +96,7 @@ public final class ArchiveBackup {
                 change(writer, AgeFile.Kind.ERASE, options.eraseAfter());
                 change(writer, AgeFile.Kind.KEEP, options.keep());
             });
-            if (hasSettings && Archive.find(directory).isPresent()) {
+            if (hasSettings && writer.archive().isPresent()) {
                 run.attempt(() -> measure(writer));
                 run.attempt(() -> removeErased(writer));
                 run.attempt(() -> merge(writer));
@@ -110,6 +112,7 @@ public final class ArchiveBackup {
     }
 
     private void extend(ArchiveWriter writer) throws IOException {
+        boolean hasChanged = followRestore(writer);
         long logStart = writer.found().isPresent() ? node.start() : 0;
         Content content;
         try {
@@ -117,7 +120,7 @@ public final class ArchiveBackup {
         } catch (DamagedBackupException e) {
             throw new IOException("What " + node.url() + " sends is " + e.getMessage(), e);
         }
-        Optional<Archive> archive = Archive.find(directory);
+        Optional<Archive> archive = writer.archive();
         if (archive.isEmpty()) {
             results.add(directory + " has no part yet, because log " + content.log() + " has no entries");
         } else {
@@ -128,9 +131,35 @@ public final class ArchiveBackup {
                         .accept("The log has no entry after the gap yet; the next backup needs --accept-gap too");
             }
             writer.found().ifPresent(found -> warnOfGaps(found, logStart));
+            if (hasChanged) {
+                Forks.report(archive.get(), reports.notes());
+                Forks.reportBlank(archive.get(), reports.notes());
+            }
             results.add(archive.get().holds());
         }
         saved = new BackupSource.Stored(content.log(), writer.end());
+    }
+
+    /** @return whether the node has another log than the last backup, which a restore relates to it */
+    private boolean followRestore(ArchiveWriter writer) throws IOException {
+        if (writer.found().isEmpty()) {
+            return false;
+        }
+        Archive found = writer.found().get();
+        UUID log = node.log().orElse(found.log());
+        if (log.equals(found.log())) {
+            return false;
+        }
+        Optional<Lineage> known = found.logs().lineageOf(log);
+        Lineage lineage = known.isPresent() ? known.get() : node.lineageOf(log);
+        if (lineage.sharedWith(log, found.lineage(), found.log()).isEmpty()) {
+            throw new ArchiveException(directory + " is an archive of another log, " + found.log() + "; " + node.url()
+                    + " has an unrelated one, as after a wipe. Keep this archive, and save the log to a new one");
+        }
+        writer.continueWith(log, lineage);
+        reports.notes()
+                .accept(directory + " continues with log " + log + ". Its last backup was of log " + found.log());
+        return true;
     }
 
     /** An archive grows only at its end, so no backup closes such a gap. */
@@ -161,14 +190,14 @@ public final class ArchiveBackup {
 
     /** The reading comes after the new parts, or their erasures would count from before their arrival. */
     private void measure(ArchiveWriter writer) throws IOException {
-        Archive archive = Archive.open(directory);
+        Archive archive = writer.archive().orElseThrow();
         // Ages beyond the former end are those of parts that were deleted.
         ArchiveAges stored =
                 writer.found().isPresent() ? ArchiveAges.of(writer.found().get()) : ArchiveAges.NONE;
-        Optional<AgeReading> reading = options.isRepeated() && isMeasuredLately()
+        Optional<AgeReading> reading = options.isRepeated() && isMeasuredLately(archive)
                 ? Optional.empty()
                 : node.ages().filter(read -> read.logId().equals(archive.log()));
-        ArchiveAges now = reading.map(read -> stored.after(read, archive.end(), archive.erasuresEnd()))
+        ArchiveAges now = reading.map(read -> stored.after(read, archive.end(), awaitedEnd(archive)))
                 .orElse(stored);
         if (reading.isPresent()) {
             now.store(writer, archive.log());
@@ -176,9 +205,16 @@ public final class ArchiveBackup {
         ages = now;
     }
 
+    /** The erasures of other logs count as arrived with the first entry after their last backup. */
+    private static long awaitedEnd(Archive archive) {
+        return archive.others().stream().anyMatch(other -> other.erasuresEnd() > 0)
+                ? Math.max(archive.erasuresEnd(), Math.min(archive.end(), ForkedParts.changedAt(archive) + 1))
+                : archive.erasuresEnd();
+    }
+
     /** A long history makes a reading too large for every second. A wrong clock only changes how often one is taken. */
-    private boolean isMeasuredLately() throws IOException {
-        Path file = directory.resolve(ArchiveAges.FILE);
+    private boolean isMeasuredLately(Archive archive) throws IOException {
+        Path file = archive.state(ArchiveAges.FILE);
         long pauseMs = Math.min(
                 READING_PAUSE_MS, period().map(Age::ms).filter(ms -> ms > 0).orElse(Long.MAX_VALUE));
         return Files.exists(file)
@@ -188,7 +224,7 @@ public final class ArchiveBackup {
     }
 
     private void removeErased(ArchiveWriter writer) throws IOException {
-        Archive archive = Archive.open(directory);
+        Archive archive = writer.archive().orElseThrow();
         Optional<Age> period = period();
         long dueEnd = period.map(
                         age -> age.ms() == 0 ? archive.end() : ages.arrivals().olderThan(age.ms()))

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * @param backup an archive, or a backup file
  * @param acceptsGaps whether the backup may start behind the end of the archive
  * @param acceptsErased whether the archive's existing parts may have erased messages
- * @param successor a backup of the log that was restored from this one; its erasures apply too
+ * @param successor a backup of a log that a release before 0.12.0 has restored from this one; its erasures apply too
  */
 public record ArchiveCopy(
         Path backup,
@@ -32,13 +32,16 @@ public record ArchiveCopy(
     }
 
     void run(Backups reports) throws IOException {
-        Archive source = Archive.open(backup);
+        Archive source = Archive.open(backup, range.log());
         if (Files.exists(directory) && Files.isSameFile(backup, directory)) {
             throw new ArchiveException("An archive cannot be copied into itself; name a new directory for the copy");
         }
         ArchiveSection section = new ArchiveSection(source, range, reports.notes());
         Erasures erasures = erasures(source, section, reports);
         try (ArchiveWriter writer = new ArchiveWriter(directory)) {
+            if (writer.found().filter(former -> isContinuedBy(former, source)).isPresent()) {
+                writer.continueWith(source.log(), source.lineage());
+            }
             Optional<Archive> found = writer.found();
             long from = Math.max(section.from, writer.end());
             if (found.isPresent()) {
@@ -72,13 +75,21 @@ public record ArchiveCopy(
             passAgesOn(source, found, writer);
             passRulesOn(source, section, writer, reports);
             section.reportBlank();
+            if (range.log().isEmpty()) {
+                Forks.report(source, reports.notes());
+            }
         }
     }
 
     /** The operator may delete the backup afterwards, so the copy keeps its held messages. */
     private Erasures erasures(Archive source, ArchiveSection section, Backups reports) throws IOException {
         Erasures erasures = source.erasures(0, section.end);
-        Archive newest = successor.isPresent() ? Archive.open(successor.get()) : source;
+        Archive newest = successor.isPresent()
+                ? Archive.open(successor.get())
+                : ForkedErasures.latestBeside(source).orElse(source);
+        if (!range.endsEarly()) {
+            ForkedErasures.addLatest(source, erasures);
+        }
         if (successor.isPresent()) {
             new Successor(source, newest).addErasures(erasures);
         }
@@ -92,6 +103,15 @@ public record ArchiveCopy(
             reports.notes().accept("The copy keeps any erased messages of held streams");
         }
         return erasures.sparing(held::has);
+    }
+
+    /** A copy changes no part, so no erasure would reach the entries that only the former log has. */
+    private static boolean isContinuedBy(Archive former, Archive source) {
+        return !former.log().equals(source.log())
+                && former.end()
+                        <= source.lineage()
+                                .sharedWith(source.log(), former.lineage(), former.log())
+                                .orElse(-1);
     }
 
     private void requireContinuation(Archive found, Archive source, long start) throws IOException {
@@ -153,7 +173,7 @@ public record ArchiveCopy(
         ArchiveAges given = ArchiveAges.of(source);
         if (given.entries().end() > 0) {
             ArchiveAges own = found.isPresent() ? ArchiveAges.of(found.get()) : ArchiveAges.NONE;
-            own.withEntriesOf(given, Archive.open(directory)).store(writer, source.log());
+            own.withEntriesOf(given, writer.archive().orElseThrow()).store(writer, source.log());
         }
     }
 }

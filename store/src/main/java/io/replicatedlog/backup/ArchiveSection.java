@@ -1,18 +1,23 @@
 package io.replicatedlog.backup;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.Set;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A {@link Range} of an archive, as offsets. A section that ends early is the log as it was then: later erasures do not apply. It
- * never ends inside an atomic append. Not thread-safe.
+ * A {@link Range} of an archive, as offsets. It never ends inside an atomic append. Not thread-safe.
  */
 final class ArchiveSection {
 
@@ -22,7 +27,7 @@ final class ArchiveSection {
     private final Archive archive;
     private final Consumer<String> notes;
 
-    /** The erasures before and behind the end; both are empty unless the section ends early. */
+    /** The erasures that apply, and those that are left out; both are empty without later erasures. */
     private Erasures earlier = new Erasures();
 
     private final Erasures later = new Erasures();
@@ -89,41 +94,72 @@ final class ArchiveSection {
         return entry.offset() - RecordFormat.index(entry.group());
     }
 
-    /** Names the erasures that are left out. A fault behind the end does not concern the section, and only causes a line. */
+    /** Names the erasures behind the end, all of which are left out. */
     void reportLaterErasures() throws IOException {
-        if (end == archive.end()) {
-            return;
-        }
-        earlier = archive.erasures(from, end);
-        archive.gaps(end, archive.end())
-                .forEach(gap ->
-                        notes.accept("Erasures may be missing from this list: " + archive + " lacks " + gap.entries()));
-        try {
-            archive.readErasures(end, this::report);
-        } catch (ArchiveException e) {
-            notes.accept("Erasures may be missing from this list: " + e.getMessage());
+        for (Entry entry : laterErasures(archive, end)) {
+            leaveOut(entry);
         }
     }
 
-    private void report(Entry entry) {
+    /** The erasures of a log from an offset on. A fault among them does not concern the section, and only causes a line. */
+    List<Entry> laterErasures(Archive log, long first) throws IOException {
+        List<Entry> found = new ArrayList<>();
+        log.gaps(first, log.end())
+                .forEach(gap ->
+                        notes.accept("Erasures may be missing from this list: " + log + " lacks " + gap.entries()));
+        long next = first;
+        for (PartFile part : log.parts()) {
+            if (part.erasures() > 0 && part.end() > next) {
+                try {
+                    log.readErasures(part, next, part.end(), found::add);
+                    next = part.end();
+                } catch (ArchiveException e) {
+                    notes.accept("Erasures may be missing from this list: " + e.getMessage());
+                }
+            }
+        }
+        if (!found.isEmpty() && earlier.isEmpty()) {
+            earlier = archive.erasures(from, end);
+        }
+        return found;
+    }
+
+    void leaveOut(Entry entry) {
         entry.asErasure()
                 .filter(erasure -> !erasure.isOfOneEntry() || erasure.before() <= end)
                 .ifPresent(erasure -> {
                     later.add(erasure);
-                    notes.accept("Left out: erasure " + entry.offset() + " at "
-                            + Instant.ofEpochMilli(entry.timestamp())
-                            + (entry.writer().isEmpty() ? "" : " by " + entry.writer()) + ": " + entry.message());
+                    notes.accept("Left out: " + describe(entry, ""));
                 });
+    }
+
+    /** Applies later erasures to the section. @return those that it has had already */
+    Set<Erasure> repeat(Stream<Erasure> erasures) {
+        Set<Erasure> own = earlier.all().collect(Collectors.toSet());
+        erasures.forEach(earlier::add);
+        return own;
+    }
+
+    static String describe(Entry erasure, String ofLog) {
+        return "erasure " + erasure.offset() + ofLog + " at " + Instant.ofEpochMilli(erasure.timestamp())
+                + (erasure.writer().isEmpty() ? "" : " by " + erasure.writer()) + ": " + erasure.message();
     }
 
     /** Takes the records of the section as they are stored. */
     void countBlank(Records records) {
+        blank += blankIn(records, earlier, later);
+    }
+
+    /** The number of erased entries that only the later erasures select. */
+    static long blankIn(Records records, Erasures earlier, Erasures later) {
+        long blank = 0;
         for (long offset = records.first(); offset < records.end() && !later.isEmpty(); offset++) {
             if (records.kindAt(offset) == Entry.Kind.ERASED) {
                 String stream = Objects.requireNonNullElse(records.streamAt(offset), "");
                 blank += later.select(offset, stream) && !earlier.select(offset, stream) ? 1 : 0;
             }
         }
+        return blank;
     }
 
     void reportBlank() {

@@ -19,8 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,8 +51,13 @@ final class ArchiveWriter implements Closeable {
     private final FileChannel lock;
     private final Runnable afterStep;
 
-    /** The archive as it was found; empty without a part. */
-    private final Optional<Archive> found;
+    private ArchivedLogs logs;
+
+    /** The log to which the writer adds; empty for a new archive. */
+    private Optional<UUID> log;
+
+    /** That log's archive as it was found; empty without a part. */
+    private Optional<Archive> found;
 
     /** The offset after the last record, also in the unfinished part. */
     private long end;
@@ -87,11 +92,13 @@ final class ArchiveWriter implements Closeable {
         lock = FileChannel.open(directory.resolve(LOCK), Set.of(CREATE, WRITE), PosixFiles.ownerOnly(directory));
         try {
             FileTail.lock(lock, directory);
-            found = Archive.find(directory);
+            logs = ArchivedLogs.in(directory);
         } catch (IOException e) {
             lock.close();
             throw e;
         }
+        found = logs.latest();
+        log = found.map(Archive::log);
         end = found.map(Archive::end).orElse(0L);
     }
 
@@ -112,6 +119,44 @@ final class ArchiveWriter implements Closeable {
         return found;
     }
 
+    /** The archive of the writer's log as it is now; empty without a part. */
+    Optional<Archive> archive() throws IOException {
+        ArchivedLogs now = ArchivedLogs.in(directory);
+        return log.isPresent() ? now.archiveOf(log.get()) : now.latest();
+    }
+
+    /** The name of the file in which runs keep what they know of the writer's log. */
+    String state(String name) {
+        return log.map(id -> logs.stateName(id, name)).orElse(name);
+    }
+
+    /** Continues a found archive with a related log. The last step decides; the next run repeats the others after a crash. */
+    void continueWith(UUID next, Lineage lineage) throws IOException {
+        Archive former = found.orElseThrow();
+        long sinceMs = System.currentTimeMillis();
+        if (logs.changes().isEmpty()) {
+            record(new LineageFile(sinceMs - 1_000, former.end(), former.log(), former.lineage()));
+        }
+        ArchivedLogs all = logs.with(next, lineage);
+        for (UUID other : all.ids()) {
+            // The waiting period of a drill's erasures starts again whenever its parent shows that it still runs.
+            if (!other.equals(next) && lineage.forkFrom(other).isEmpty()) {
+                Files.deleteIfExists(directory.resolve(all.stateName(other, ArchiveAges.FILE)));
+            }
+        }
+        Upload.passOn(former, next, this);
+        found = all.archiveOf(next);
+        log = Optional.of(next);
+        end = found.map(Archive::end).orElse(0L);
+        record(new LineageFile(Math.max(sinceMs, logs.changes().getLast().sinceMs() + 1_000), end, next, lineage));
+        found = logs.archiveOf(next);
+    }
+
+    private void record(LineageFile change) throws IOException {
+        publish(change.content(), directory.resolve(change.fileName()));
+        logs = ArchivedLogs.in(directory);
+    }
+
     long end() {
         return end;
     }
@@ -128,21 +173,29 @@ final class ArchiveWriter implements Closeable {
         publish(new byte[0], directory.resolve(age.fileName()));
     }
 
-    /** Deletes the first parts. Each new beginning is recorded before the part that precedes it goes. */
-    void deleteFirst(Archive archive, int count) throws IOException {
-        List<Gap> markers = new ArrayList<>(archive.accepted());
-        long start = 0;
-        for (int i = 0; i < count; i++) {
-            start = archive.parts().get(i + 1).from();
-            if (start > 0) {
-                markers.add(new Gap(archive.log(), 0, start));
-                accept(markers.getLast());
+    /** Deletes the first parts of logs, in order. Each new beginning is recorded before the part that precedes it goes. */
+    void deleteFirst(List<PartFile> parts) throws IOException {
+        List<Archive> archives = logs.all();
+        Set<Path> deleted = new HashSet<>();
+        for (PartFile part : parts) {
+            deleted.add(part.file());
+            for (Archive archive : archives) {
+                long start = archive.parts().stream()
+                        .filter(kept -> !deleted.contains(kept.file()))
+                        .mapToLong(PartFile::from)
+                        .findFirst()
+                        .orElse(0);
+                if (start > archive.start()) {
+                    accept(new Gap(archive.log(), 0, start));
+                }
             }
-            delete(archive.parts().get(i));
+            delete(part);
         }
-        for (Gap marker : markers) {
-            if (marker.end() < start) {
-                Files.deleteIfExists(directory.resolve(marker.fileName()));
+        for (Archive archive : ArchivedLogs.in(directory).all()) {
+            for (Gap marker : archive.accepted()) {
+                if (marker.log().equals(archive.log()) && marker.end() < archive.start()) {
+                    Files.deleteIfExists(directory.resolve(marker.fileName()));
+                }
             }
         }
     }
@@ -151,11 +204,11 @@ final class ArchiveWriter implements Closeable {
      * @param previousEpoch the epoch of the entry before the records
      * @param records from the end on; or behind a gap that the caller has just accepted
      */
-    void add(UUID log, Lineage lineage, long previousEpoch, Records records) throws IOException {
+    void add(UUID id, Lineage lineage, long previousEpoch, Records records) throws IOException {
         long epoch = previousEpoch;
         for (Records rest = records; !rest.isEmpty(); ) {
             if (out == null) {
-                begin(new Part(log, lineage, rest.first(), epoch, RecordFormat.VERSION));
+                begin(new Part(id, lineage, rest.first(), epoch, RecordFormat.VERSION));
             }
             OptionalLong partEnd = partEndIn(rest);
             long next = partEnd.orElse(rest.end());
@@ -246,7 +299,7 @@ final class ArchiveWriter implements Closeable {
                     history.add(part.file(), previousEpoch, records);
                     if (out == null) {
                         begin(new Part(
-                                part.log(), archive.lineage(), part.from(), previousEpoch, RecordFormat.VERSION));
+                                part.log(), archive.lineageOf(part), part.from(), previousEpoch, RecordFormat.VERSION));
                     }
                     write(records);
                 });
@@ -266,23 +319,30 @@ final class ArchiveWriter implements Closeable {
         afterStep.run();
     }
 
-    /** @param edit keeps all that the part's name says: offsets, times and erasures */
-    void replace(Archive archive, PartFile part, UnaryOperator<Records> edit) throws IOException {
+    /** @param edit for the part's entries from an offset on. It keeps all that the part's name says: offsets, times and erasures */
+    void replace(Archive archive, PartFile part, long from, UnaryOperator<Records> edit) throws IOException {
         finish();
         try (FileChannel file = create()) {
             CRC32C sum = new CRC32C();
-            archive.read(part, (previousEpoch, records) -> {
+            archive.read(part.whole(), (previousEpoch, records) -> {
                 if (records.first() == part.from()) {
-                    Part begin =
-                            new Part(part.log(), archive.lineage(), part.from(), previousEpoch, RecordFormat.VERSION);
+                    Part begin = new Part(
+                            part.log(), archive.lineageOf(part), part.from(), previousEpoch, RecordFormat.VERSION);
                     sum.update(begin.encode());
                     write(begin.encode(), file);
                 }
-                Records edited = edit.apply(records);
-                sum.update(edited.bytes());
-                write(edited.bytes(), file);
+                Records chosen = Archive.within(records, from, part.end());
+                for (Records piece : List.of(
+                        Archive.within(records, 0, from),
+                        chosen.isEmpty() ? chosen : edit.apply(chosen),
+                        Archive.within(records, part.end(), Long.MAX_VALUE))) {
+                    if (!piece.isEmpty()) {
+                        sum.update(piece.bytes());
+                        write(piece.bytes(), file);
+                    }
+                }
             });
-            write(Part.end(part.end(), sum), file);
+            write(Part.end(part.whole().end(), sum), file);
             publish(file, part.file(), ATOMIC_MOVE);
         }
     }

@@ -8,7 +8,6 @@ import io.replicatedlog.rulebook.RulesEntry;
 import io.replicatedlog.rulebook.RulesFile;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,15 +52,17 @@ final class ArchivedRules {
     }
 
     static boolean isStoredIn(Archive archive) {
-        return Files.exists(archive.path().resolve(FILE));
+        return archive.logs().state(archive.log(), FILE).isPresent();
     }
 
     private static Optional<RulesFile> stored(Archive archive) throws IOException {
-        Path file = archive.path().resolve(FILE);
-        return isStoredIn(archive)
-                ? CheckedText.decode(Files.readAllBytes(file))
+        Optional<ArchivedLogs.State> state = archive.logs().state(archive.log(), FILE);
+        return state.isPresent()
+                ? CheckedText.decode(Files.readAllBytes(state.get().file()))
                         .flatMap(RulesFile::parse)
-                        .filter(rules -> rules.logId().equals(archive.log()) && rules.end() <= archive.end())
+                        .filter(rules -> rules.logId().equals(state.get().log())
+                                && rules.end()
+                                        <= Math.min(archive.end(), state.get().before()))
                 : Optional.empty();
     }
 
@@ -128,7 +129,8 @@ final class ArchivedRules {
     /** @param before the end of the archive that receives the file */
     void store(ArchiveWriter writer, long before) throws IOException {
         if (damage == null) {
-            writer.store(FILE, CheckedText.encode(new RulesFile(archive.log(), before, epoch, book).text()));
+            writer.store(
+                    writer.state(FILE), CheckedText.encode(new RulesFile(archive.log(), before, epoch, book).text()));
         }
     }
 }

@@ -2,13 +2,16 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.age.Ages;
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.RetentionAge;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The operator's tasks with an {@link Archive}. Their reports go where those of {@link Backups} go. */
 public record Archives(Backups reports) {
@@ -33,19 +36,31 @@ public record Archives(Backups reports) {
     }
 
     private void describe(Archive archive, Path directory) throws IOException {
+        Forks.report(archive, reports.notes());
         reports.results().accept(archive.holds());
         for (AgeFile.Kind kind : AgeFile.Kind.values()) {
             AgeFile.of(directory, kind).map(age -> age.describe(directory)).ifPresent(reports.results());
         }
     }
 
+    /** A restore that undoes no erasure. */
+    public void restore(Path backup, Range range, Path directory, RetentionAge retention) throws IOException {
+        restore(backup, range, Set.of(), directory, retention);
+    }
+
     /**
      * @param backup an archive, or a backup file
+     * @param undone the later erasures to leave out: the offset of each, or the id of their log
      * @param retention the setting of the node; {@code null} for none
      */
-    public void restore(Path backup, Range range, Path directory, RetentionAge retention) throws IOException {
+    public void restore(Path backup, Range range, Set<String> undone, Path directory, RetentionAge retention)
+            throws IOException {
         reports.reached().accept("no entry was restored");
-        Archive archive = Archive.open(backup);
+        Archive archive = Archive.open(backup, range.log());
+        if (range.log().isEmpty()) {
+            Forks.requireClear(archive);
+            Forks.report(archive, reports.notes());
+        }
         ArchiveSection section = new ArchiveSection(archive, range, reports.notes());
         archive.requireParts(range.from().orElse(0), section.end, note -> {});
         Optional<Gap> lastGap = archive.gaps(section.from, section.end).stream().reduce((earlier, later) -> later);
@@ -54,17 +69,18 @@ public record Archives(Backups reports) {
                     + ", and a log has no gaps; restore the entries behind it with --from "
                     + lastGap.get().end());
         }
-        section.reportLaterErasures();
+        List<Entry> erasures = new RepeatedErasures(archive, section, undone).find(reports.notes());
         // An earlier state is often restored to be examined, and retention must not trim it at once.
-        Ages ages = range.until().isPresent() || range.untilMs().isPresent()
-                ? Ages.NONE
-                : ArchiveAges.of(archive).entries();
+        Ages ages = range.endsEarly() ? Ages.NONE : ArchiveAges.of(archive).entries();
         Content restored = Restore.run(
                 archive,
                 section.from,
                 section.end,
                 new Restore.Inherited(
-                        ages, section.needsRules() ? Optional.of(rules(archive)) : Optional.empty(), reports.notes()),
+                        ages,
+                        section.needsRules() ? Optional.of(rules(archive)) : Optional.empty(),
+                        erasures,
+                        reports.notes()),
                 directory,
                 reports.restoring(directory).andThen(section::countBlank));
         section.reportBlank();
@@ -102,11 +118,7 @@ public record Archives(Backups reports) {
      * @return the offset before which the archive has every entry from the start on, intact and older than that time
      */
     long archivedBefore(Path directory, String log, long start, long keptMs) throws IOException {
-        Archive archive = Archive.open(directory);
-        if (!archive.log().toString().equals(log)) {
-            throw new ArchiveException(
-                    directory + " is an archive of log " + archive.log() + ", but the nodes have log " + log);
-        }
+        Archive archive = open(directory, log);
         for (Gap gap : archive.gaps()) {
             if (gap.end() > start) {
                 throw new ArchiveException(
@@ -126,11 +138,20 @@ public record Archives(Backups reports) {
         return before[0];
     }
 
+    private static Archive open(Path directory, String log) throws IOException {
+        Archive latest = Archive.open(directory);
+        return Stream.concat(Stream.of(latest), latest.others().stream())
+                .filter(archive -> archive.log().toString().equals(log))
+                .findFirst()
+                .orElseThrow(() -> new ArchiveException(directory + " is an archive of log " + latest.log()
+                        + ", but the nodes have log " + log + ". After a restore, run backup first"));
+    }
+
     /** As {@link #archivedBefore}, for the entries that a cutoff lets go. */
     public long trimmableBefore(Path directory, String log, long start, Cutoff cutoff, BackupSource node)
             throws IOException {
         long dated = archivedBefore(directory, log, start, cutoff.keptMs());
-        Archive archive = Archive.open(directory);
+        Archive archive = open(directory, log);
         ArchiveAges stored = ArchiveAges.of(archive);
         ArchiveAges now = node.ages()
                 .filter(reading -> reading.logId().equals(archive.log()))

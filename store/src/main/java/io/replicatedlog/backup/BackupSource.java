@@ -4,6 +4,7 @@ import io.replicatedlog.age.AgeReading;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.calls.NodeCall;
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.LastEntry;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
@@ -54,6 +55,29 @@ public record BackupSource(
      */
     Optional<UUID> log() throws IOException {
         return Optional.ofNullable(state().getString("logId", null)).map(UUID::fromString);
+    }
+
+    /** The ancestors of the node's log; none at a node of 0.11.0. */
+    Lineage lineageOf(UUID log) throws IOException {
+        try (NodeCall call = call("/api/v1/history")) {
+            int status = status(call);
+            if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                return Lineage.NONE;
+            }
+            String answer = call.text();
+            JsonObject history = json(answer);
+            if (status != HttpURLConnection.HTTP_OK) {
+                throw new IOException(
+                        "Cannot read the history of the log: " + refusal(status, answer, Optional.empty()));
+            }
+            if (!log.toString().equals(history.getString("logId", ""))) {
+                throw new IOException("The log was replaced during the backup; run this command again");
+            }
+            return new Lineage(history.getJsonArray("forks").getValuesAs(JsonObject.class).stream()
+                    .map(fork -> new Lineage.Fork(
+                            fork.getJsonNumber("offset").longValue(), UUID.fromString(fork.getString("logId"))))
+                    .toList());
+        }
     }
 
     /** The first offset of the node's log; 0 if the node does not report it. */

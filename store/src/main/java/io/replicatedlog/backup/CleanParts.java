@@ -2,7 +2,6 @@ package io.replicatedlog.backup;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,8 +26,8 @@ final class CleanParts {
         this.parts = parts;
     }
 
-    static CleanParts of(Path directory, Archive archive) throws IOException {
-        List<String> lines = ArchiveWriter.lines(directory.resolve(FILE));
+    static CleanParts of(Archive archive) throws IOException {
+        List<String> lines = ArchiveWriter.lines(archive.state(FILE));
         if (lines.isEmpty() || !lines.get(0).matches("[0-9]{1,18}")) {
             return NONE;
         }
@@ -51,10 +50,11 @@ final class CleanParts {
         for (PartFile part : parts) {
             lines.add(line(part));
         }
-        writer.store(FILE, lines);
+        writer.store(writer.state(FILE), lines);
     }
 
-    private static String line(PartFile part) throws IOException {
+    /** Identifies the present content of a file. */
+    static String line(PartFile part) throws IOException {
         BasicFileAttributes file = Files.readAttributes(part.file(), BasicFileAttributes.class);
         return part.from() + " " + part.end() + " " + file.size() + " "
                 + file.lastModifiedTime().toMillis();

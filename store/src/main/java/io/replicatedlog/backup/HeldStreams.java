@@ -7,7 +7,6 @@ import io.replicatedlog.syntax.PatternMap;
 import io.replicatedlog.syntax.StreamPattern;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -20,8 +19,8 @@ record HeldStreams(PatternMap<Rule> holds) {
 
     private static final String FILE = ".held";
 
-    static boolean areListedIn(Path directory) {
-        return Files.exists(directory.resolve(FILE));
+    static boolean areListedIn(Archive archive) {
+        return Files.exists(archive.state(FILE));
     }
 
     boolean has(String stream) {
@@ -42,17 +41,17 @@ record HeldStreams(PatternMap<Rule> holds) {
     }
 
     /** Returns whether a listed hold is gone. */
-    boolean lackListed(Path directory) throws IOException {
-        return ArchiveWriter.lines(directory.resolve(FILE)).stream()
+    boolean lackListed(Archive archive) throws IOException {
+        return ArchiveWriter.lines(archive.state(FILE)).stream()
                 .anyMatch(streams -> holds.around(StreamPattern.of(streams)).isEmpty());
     }
 
-    void list(ArchiveWriter writer, Path directory) throws IOException {
+    void list(ArchiveWriter writer, Archive archive) throws IOException {
         List<String> lines = holds.patterns().map(StreamPattern::toString).toList();
         if (lines.isEmpty()) {
-            Files.deleteIfExists(directory.resolve(FILE));
-        } else if (!lines.equals(ArchiveWriter.lines(directory.resolve(FILE)))) {
-            writer.store(FILE, lines);
+            Files.deleteIfExists(archive.state(FILE));
+        } else if (!lines.equals(ArchiveWriter.lines(archive.state(FILE)))) {
+            writer.store(writer.state(FILE), lines);
         }
     }
 }

@@ -33,8 +33,8 @@ final class Merge {
 
     /** @throws IOException never an {@link ArchiveException}, because a fault in an old part is no reason to stop following the log */
     void run() throws IOException {
-        deleteDuplicates(Archive.open(directory));
-        Archive archive = Archive.open(directory);
+        deleteDuplicates(writer.archive().orElseThrow());
+        Archive archive = writer.archive().orElseThrow();
         List<List<PartFile>> groups = groups(archive);
         if (!groups.isEmpty()) {
             merge(archive, groups);
@@ -48,7 +48,7 @@ final class Merge {
     }
 
     private void merge(Archive archive, List<List<PartFile>> groups) throws IOException {
-        CleanParts before = CleanParts.of(directory, archive);
+        CleanParts before = CleanParts.of(archive);
         Set<PartFile> clean =
                 new HashSet<>(archive.parts().stream().filter(before::contains).toList());
         for (List<PartFile> group : groups) {
@@ -68,10 +68,17 @@ final class Merge {
         }
     }
 
+    /** The parts of an ancestor stay as they are, because that log may still use them. */
+    private static List<PartFile> ownParts(Archive archive) {
+        return archive.parts().stream()
+                .filter(part -> part.log().equals(archive.log()))
+                .toList();
+    }
+
     /** Adjacent parts that fit into one. */
     private List<List<PartFile>> groups(Archive archive) throws IOException {
         List<List<PartFile>> groups = new ArrayList<>();
-        List<PartFile> parts = archive.parts();
+        List<PartFile> parts = ownParts(archive);
         for (int first = 0, next; first < parts.size(); first = next) {
             long bytes = 0;
             long earliestMs = Long.MAX_VALUE;
@@ -108,7 +115,7 @@ final class Merge {
     }
 
     private void deleteDuplicates(Archive archive) throws IOException {
-        List<PartFile> widestFirst = archive.parts().stream()
+        List<PartFile> widestFirst = ownParts(archive).stream()
                 .sorted(Comparator.comparingLong(PartFile::from)
                         .thenComparing(Comparator.comparingLong(PartFile::end).reversed()))
                 .toList();

@@ -72,9 +72,19 @@ record PartFile(Path file, UUID log, long from, long end, long earliestMs, long 
         return file.getFileName().toString();
     }
 
-    /** Returns whether this part has all offsets of the other. */
+    /** This part without the entries from an offset on, which a restored log lacks. */
+    PartFile before(long fork) {
+        return fork < end ? new PartFile(file, log, from, fork, earliestMs, latestMs, erasures) : this;
+    }
+
+    /** Undoes {@link #before}. */
+    PartFile whole() {
+        return parse(file).filter(whole -> whole.end > end).orElse(this);
+    }
+
+    /** Returns whether this part has all entries of the other. */
     boolean contains(PartFile other) {
-        return from <= other.from && other.end <= end;
+        return log.equals(other.log) && from <= other.from && other.end <= end;
     }
 
     static long ms(String time) {

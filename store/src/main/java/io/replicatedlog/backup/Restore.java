@@ -35,8 +35,9 @@ public final class Restore {
      * What an archive knows beside its entries.
      *
      * @param rules its newest ones; empty if the restored entries surely have them
+     * @param erasures from {@link RepeatedErasures}
      */
-    record Inherited(Ages ages, Optional<ArchivedRules> rules, Consumer<String> notes) {}
+    record Inherited(Ages ages, Optional<ArchivedRules> rules, List<Entry> erasures, Consumer<String> notes) {}
 
     /** Like {@link #run(Path, Path, Announcement, Consumer)}, without an announcement and without progress. */
     public static Content run(Path file, Path directory) throws IOException {
@@ -102,33 +103,48 @@ public final class Restore {
             });
             filling.inherit(content[0].forked());
             filling.inherit(inherited.ages().below(end));
-            return inherited
+            // The new entries have an epoch of their own, because the original log has other entries at their offsets.
+            long epoch = Math.max(
+                            content[0].lastEpoch(),
+                            inherited.rules().map(ArchivedRules::epoch).orElse(0L))
+                    + 1;
+            Consumer<Records> append = records -> {
+                filling.append(content[0], records);
+                content[0] = content[0].with(records);
+            };
+            inherited
                     .rules()
-                    .flatMap(newest -> copyOfRules(newest, filling, content[0]))
-                    .map(copy -> {
-                        inherited
-                                .notes()
-                                .accept("The entry at offset " + end + " is new: it has the newest rules of "
-                                        + archive);
-                        filling.append(content[0], copy);
-                        return content[0].with(copy);
-                    })
-                    .orElse(content[0]);
+                    .flatMap(newest -> copyOfRules(newest, filling, content[0], epoch))
+                    .ifPresent(append.andThen(_ -> inherited
+                            .notes()
+                            .accept("The entry at offset " + end + " is new: it has the newest rules of " + archive)));
+            inherited.erasures().forEach(erasure -> append.accept(copyOf(erasure, content[0].end(), epoch)));
+            return content[0];
         });
     }
 
+    private static Records copyOf(Entry erasure, long offset, long epoch) {
+        return Records.encode(
+                offset,
+                epoch,
+                erasure.timestamp(),
+                List.of(RecordFormat.label(
+                        "", erasure.stream(), RecordFormat.UNKNOWN_PREVIOUS, erasure.kind(), erasure.writer())),
+                List.of(erasure.message().getBytes(StandardCharsets.UTF_8)));
+    }
+
     /**
-     * Empty if the restored entries have the same rules. The new entry has an epoch of its own, because the original log has another
-     * entry at its offset. It omits the waiting changes, whose entries may be among those that were left out.
+     * Empty if the restored entries have the same rules. The new entry omits the waiting changes, whose entries may be among those that were left out.
      */
-    private static Optional<Records> copyOfRules(ArchivedRules rules, NewDirectory.Filling filling, Content content) {
+    private static Optional<Records> copyOfRules(
+            ArchivedRules rules, NewDirectory.Filling filling, Content content, long epoch) {
         RuleBook newest = rules.book();
         if (newest.copy().equals(RuleBook.EMPTY.after(filling.rules()).copy())) {
             return Optional.empty();
         }
         return Optional.of(Records.encode(
                 content.end(),
-                Math.max(content.lastEpoch(), rules.epoch()) + 1,
+                epoch,
                 content.lastMs(),
                 List.of(RecordFormat.label("", StreamName.RULES, RecordFormat.UNKNOWN_PREVIOUS, Entry.Kind.RULES, "")),
                 List.of(newest.copyInForce().message().getBytes(StandardCharsets.UTF_8))));

@@ -80,11 +80,6 @@ final class Save {
         Optional<Content> before = Optional.empty();
         if (archive.found().isPresent()) {
             Archive found = archive.found().get();
-            if (node.log().filter(id -> !id.equals(found.log())).isPresent()) {
-                throw new ArchiveException(
-                        directory + " is an archive of another log, " + found.log() + "; " + node.url()
-                                + " has a new one, as after a restore or a wipe. Keep this archive, and save the log to a new one");
-            }
             if (start > found.end() && !acceptsGaps) {
                 throw new ArchiveException("The log has trimmed " + new Gap(found.log(), found.end(), start).entries()
                         + ", which " + directory
@@ -96,7 +91,7 @@ final class Save {
             if (archive.found()
                     .filter(found -> !found.log().equals(held.log()) || records.first() < archive.end())
                     .isPresent()) {
-                throw new ArchiveException("The log was replaced during the backup; " + directory + " is unchanged");
+                throw new IOException("The log was replaced during the backup; " + directory + " is unchanged");
             }
             if (records.first() > archive.end()) {
                 archive.accept(new Gap(held.log(), archive.end(), records.first()));

@@ -1,19 +1,12 @@
 package io.replicatedlog.backup;
 
-import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
-import io.replicatedlog.syntax.Erasure;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Translates the erasures of a restored log for the archive of the log before it. From the fork on, the two logs have different
- * entries at the same offsets, and those of the old log are the older ones.
+ * Finds the fork of a log that a release before 0.12.0 has restored. Such a log knows no parent, and so has an archive of its own.
  *
  * @param source the archive of the old log
  * @param next the archive of the restored log
@@ -23,57 +16,7 @@ record Successor(Archive source, Archive next) {
     /** @throws ArchiveException if the second log was not restored from the first one */
     void addErasures(Erasures erasures) throws IOException {
         next.requireParts(0, note -> {});
-        long fork = fork();
-        long firstMessage = afterRules(fork);
-        boolean endsAtFork = false;
-        for (Erasure erasure : next.erasures(0).all().toList()) {
-            if (erasure.before() <= fork) {
-                erasures.add(erasure);
-            } else if (erasure.before() > firstMessage && !erasure.isOfOneEntry()) {
-                erasures.add(new Erasure(erasure.streams(), source.end()));
-            }
-            endsAtFork |= endsIn(erasure, fork, firstMessage);
-        }
-        if (endsAtFork) {
-            addErasuresAt(fork, firstMessage, erasures);
-        }
-    }
-
-    private static boolean endsIn(Erasure erasure, long fork, long firstMessage) {
-        return !erasure.isOfOneEntry() && erasure.before() >= fork && erasure.before() <= firstMessage;
-    }
-
-    /** A restored log may begin with entries of its rules, which no erasure means. */
-    private long afterRules(long fork) throws IOException {
-        long end = fork;
-        while (next.first(Archive.Selection.between(end, end + 1))
-                .filter(entry -> entry.kind() == Entry.Kind.RULES)
-                .isPresent()) {
-            end++;
-        }
-        return end;
-    }
-
-    /**
-     * An erasure that ends at the fork, such as the first entry of the restored log, also means the old log's later entries. Only
-     * its time can limit that, and the lists of the parts lack that time.
-     */
-    private void addErasuresAt(long fork, long firstMessage, Erasures erasures) throws IOException {
-        List<Entry> found = new ArrayList<>();
-        next.readErasures(
-                fork,
-                entry -> entry.asErasure()
-                        .filter(erasure -> endsIn(erasure, fork, firstMessage))
-                        .ifPresent(erasure -> found.add(entry)));
-        for (Entry entry : found) {
-            Optional<Instant> until = Erasure.until(entry.message());
-            Optional<Entry> firstKept = until.isEmpty()
-                    ? Optional.empty()
-                    : source.first(new Archive.Selection(fork, until.get().toEpochMilli(), Long.MAX_VALUE));
-            erasures.add(new Erasure(
-                    entry.asErasure().orElseThrow().streams(),
-                    firstKept.map(Entry::offset).orElse(source.end())));
-        }
+        new ForkedErasures(source, fork()).add(next, 0, next.end(), erasures);
     }
 
     /** The offset below which both logs have the same entries. Equal epochs at an offset mean equal entries. */

@@ -7,6 +7,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -36,7 +37,7 @@ final class Upload {
         this.writer = writer;
         this.notes = notes;
         if (!hasFolder(directory)) {
-            writer.store(UPLOADED, List.of("0"));
+            writer.store(writer.state(UPLOADED), List.of("0"));
             writer.store(FOLDER, List.of(PartFile.time(System.currentTimeMillis())));
         }
         String folder = ArchiveWriter.lines(directory.resolve(FOLDER)).getFirst();
@@ -49,22 +50,31 @@ final class Upload {
     }
 
     /** @throws ArchiveException if the bucket may lack entries below this offset, so that their deletion would leave a gap there */
-    static void requireUploaded(Path directory, long end) throws IOException {
-        for (String line : ArchiveWriter.lines(directory.resolve(UPLOADED))) {
+    static void requireUploaded(Archive archive, long end) throws IOException {
+        for (String line : ArchiveWriter.lines(archive.state(UPLOADED))) {
             if (Long.parseLong(line) < end) {
                 throw new ArchiveException(
                         "The entries from offset " + line + " on are not uploaded yet; nothing was deleted."
                                 + " Run backup --upload first. If you have stopped uploading, delete "
-                                + directory.resolve(UPLOADED));
+                                + archive.state(UPLOADED));
             }
+        }
+    }
+
+    /** The parts of the log with which an archive continues await their upload too. */
+    static void passOn(Archive former, UUID next, ArchiveWriter writer) throws IOException {
+        String name = former.logs().stateName(next, UPLOADED);
+        if (Files.exists(former.state(UPLOADED))
+                && Files.notExists(former.path().resolve(name))) {
+            writer.store(name, List.of("0"));
         }
     }
 
     private void noteUploaded() throws IOException {
         List<String> end =
-                List.of(Long.toString(Archive.find(directory).map(Archive::end).orElse(0L)));
-        if (!ArchiveWriter.lines(directory.resolve(UPLOADED)).equals(end)) {
-            writer.store(UPLOADED, end);
+                List.of(Long.toString(writer.archive().map(Archive::end).orElse(0L)));
+        if (!ArchiveWriter.lines(directory.resolve(writer.state(UPLOADED))).equals(end)) {
+            writer.store(writer.state(UPLOADED), end);
         }
     }
 
@@ -97,7 +107,7 @@ final class Upload {
 
     /** A part that was moved away before its upload still has its erased messages in the bucket. */
     private void finishRewritten(List<PartFile> rewritten) throws IOException {
-        Optional<Archive> lacking = Archive.find(directory).filter(Archive::lacksFirstParts);
+        Optional<Archive> lacking = writer.archive().filter(Archive::lacksFirstParts);
         List<PartFile> absent = rewritten.stream()
                 .filter(part ->
                         lacking.filter(archive -> part.from() < archive.start()).isPresent())
@@ -111,7 +121,7 @@ final class Upload {
     }
 
     private void deleteMerged() throws IOException {
-        List<PartFile> parts = Archive.find(directory).map(Archive::parts).orElse(List.of());
+        List<PartFile> parts = ArchivedLogs.in(directory).parts();
         List<PartFile> listed = PartList.MERGED.read(directory);
         List<PartFile> replaced = listed.stream()
                 .filter(merged ->
@@ -127,11 +137,12 @@ final class Upload {
 
     /** Older ages only delay deletions after a download, so a bucket that overwrites nothing is no failure. */
     private void uploadAges() throws IOException {
+        String ages = writer.state(ArchiveAges.FILE);
         List<String> today = List.of(LocalDate.now(ZoneOffset.UTC).toString());
-        if (Files.exists(directory.resolve(ArchiveAges.FILE))
+        if (Files.exists(directory.resolve(ages))
                 && !ArchiveWriter.lines(directory.resolve(AGES_UPLOADED)).equals(today)) {
             try {
-                bucket.overwrite(List.of(ArchiveAges.FILE));
+                bucket.overwrite(List.of(ages));
                 writer.store(AGES_UPLOADED, today);
             } catch (IOException e) {
                 notes.accept("The bucket lacks the newest measured ages: " + Backups.explain(e));

@@ -333,7 +333,7 @@ class ArchiveTest {
                 Archive.open(archive),
                 0,
                 30,
-                new Restore.Inherited(Ages.NONE, Optional.empty(), note -> {}),
+                new Restore.Inherited(Ages.NONE, Optional.empty(), List.of(), note -> {}),
                 data,
                 records -> {
                     for (File file : data.toFile().listFiles()) {

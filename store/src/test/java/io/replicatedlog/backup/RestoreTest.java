@@ -300,7 +300,7 @@ class RestoreTest {
                         archive,
                         2,
                         9,
-                        new Restore.Inherited(Ages.NONE, Optional.empty(), note -> {}),
+                        new Restore.Inherited(Ages.NONE, Optional.empty(), List.of(), note -> {}),
                         data,
                         records -> {}))
                 .hasMessageContaining("changed while it was read");
@@ -311,7 +311,7 @@ class RestoreTest {
                                 archive,
                                 2,
                                 9,
-                                new Restore.Inherited(Ages.NONE, Optional.empty(), note -> {}),
+                                new Restore.Inherited(Ages.NONE, Optional.empty(), List.of(), note -> {}),
                                 data,
                                 records -> {})
                         .end())

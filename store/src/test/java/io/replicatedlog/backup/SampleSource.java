@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import java.util.stream.Collectors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -65,6 +66,7 @@ final class SampleSource implements AutoCloseable {
         server.createContext("/api/v1/backup", this::answerBackup);
         server.createContext("/api/v1/backup/result", this::answerResult);
         server.createContext(AgeReading.PATH, this::answerAges);
+        server.createContext("/api/v1/history", this::answerHistory);
         server.start();
     }
 
@@ -91,6 +93,14 @@ final class SampleSource implements AutoCloseable {
     private void answerState(HttpExchange exchange) throws IOException {
         String text = state == null ? "{\"logId\":\"" + log + "\",\"start\":" + start + "}" : state;
         send(exchange, text.isEmpty() ? 403 : 200, text.getBytes(UTF_8));
+    }
+
+    private void answerHistory(HttpExchange exchange) throws IOException {
+        String forks = lineage.forks().stream()
+                .map(fork -> "{\"logId\":\"" + fork.logId() + "\",\"offset\":" + fork.offset() + "}")
+                .collect(Collectors.joining(","));
+        String text = "{\"logId\":\"" + log + "\",\"forks\":[" + forks + "]}";
+        send(exchange, process == null ? 404 : 200, text.getBytes(UTF_8));
     }
 
     private void answerResult(HttpExchange exchange) throws IOException {

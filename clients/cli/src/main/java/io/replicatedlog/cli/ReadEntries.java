@@ -9,6 +9,7 @@ import io.replicatedlog.cli.entries.EmptyColumns;
 import io.replicatedlog.cli.entries.EntryOutput;
 import io.replicatedlog.cli.entries.FilterOptions;
 import io.replicatedlog.cli.entries.OutputOptions;
+import io.replicatedlog.cli.entries.RangeOptions;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Moments;
@@ -31,6 +32,7 @@ import java.time.OffsetDateTime;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -104,6 +106,9 @@ final class ReadEntries implements Callable<Integer> {
             description = "Read this backup file or archive instead of the cluster.")
     Path backup;
 
+    @Option(names = "--log-id", paramLabel = "ID", description = "With --backup. " + RangeOptions.LOG)
+    UUID log;
+
     @Mixin
     Connection connection;
 
@@ -127,6 +132,9 @@ final class ReadEntries implements Callable<Integer> {
         }
         if (newest != null && (newest < 1 || !"start".equals(from) || backup != null)) {
             throw connection.misuse("--last must be at least 1, and cannot be combined with --from or --backup");
+        }
+        if (log != null && backup == null) {
+            throw connection.misuse("--log-id needs --backup");
         }
         if (since != null && until != null && !since.isBefore(until)) {
             shell.note("No entry can match: --until is the end of the range, and must be later than --since");
@@ -188,7 +196,7 @@ final class ReadEntries implements Callable<Integer> {
                 until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli());
         ArchivedEntries entries =
                 new ArchivedEntries(Optional.ofNullable(streams), selection, filter, entry -> write(entry, output));
-        entries.read(backup, shell::note, output::begin);
+        entries.read(Archive.open(backup, Optional.ofNullable(log)), shell::note, output::begin);
         noteErased(entries.lacksErased(), output);
     }
 

@@ -12,6 +12,9 @@ import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.log.RetentionAge;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,6 +51,14 @@ final class RestoreBackup implements Callable<Integer> {
     @Mixin
     RangeOptions entries;
 
+    @Option(
+            names = "--undo",
+            paramLabel = "ERASURE",
+            description =
+                    "With --until or --log-id: do not repeat the later erasure at this offset, or those of the log with"
+                            + " this id. Can be repeated.")
+    List<String> undone = new ArrayList<>();
+
     RestoreBackup(Shell shell) {
         this.shell = shell;
     }
@@ -58,15 +69,20 @@ final class RestoreBackup implements Callable<Integer> {
             throw new ParameterException(command.commandLine(), "Give either DIRECTORY, or --config");
         }
         Range range = entries.range(shell);
+        if (range.equals(Range.ALL) && !undone.isEmpty()) {
+            throw new ParameterException(command.commandLine(), "--undo needs --until or --log-id");
+        }
         if (!range.equals(Range.ALL) && Backups.STANDARD.equals(file)) {
-            throw new CommandFailure("--from and --until need a file or an archive, and cannot read standard input");
+            throw new CommandFailure(
+                    "--log-id, --from and --until need a file or an archive, and cannot read standard input");
         }
         ConfiguredNode node = config == null
                 ? new ConfiguredNode(directory, shell.environment())
                 : ConfiguredNode.of(config, shell.environment(), SystemdUnit.installed(), shell::note);
         RetentionAge retention = RetentionAge.ofEnvironment(node.settings()).orElse(null);
         if (!range.equals(Range.ALL) || Archive.isMeant(file)) {
-            shell.archives(shell::print).restore(FileNames.path(file), range, node.data(), retention);
+            shell.archives(shell::print)
+                    .restore(FileNames.path(file), range, Set.copyOf(undone), node.data(), retention);
         } else {
             shell.backups(file, Shell.IN, shell::print).restore(file, node.data(), retention);
         }

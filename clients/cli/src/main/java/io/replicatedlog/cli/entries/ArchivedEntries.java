@@ -1,13 +1,13 @@
 package io.replicatedlog.cli.entries;
 
 import io.replicatedlog.backup.Archive;
+import io.replicatedlog.backup.ForkedErasures;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.search.EntryFilter;
 import io.replicatedlog.syntax.StreamPattern;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,14 +35,14 @@ public final class ArchivedEntries {
      *
      * @param begin runs after these checks
      */
-    public void read(Path backup, Consumer<String> notes, Runnable begin) throws IOException {
-        Archive archive = Archive.open(backup);
+    public void read(Archive archive, Consumer<String> notes, Runnable begin) throws IOException {
         long from = archive.relevantFrom(selection);
         archive.requireParts(from, notes);
         if (from < archive.start() && (from > 0 || selection.sinceMs() > Long.MIN_VALUE)) {
-            notes.accept(backup + " starts at offset " + archive.start() + "; it lacks older entries");
+            notes.accept(archive + " starts at offset " + archive.start() + "; it lacks older entries");
         }
         Erasures erasures = archive.erasures(from);
+        ForkedErasures.addLatest(archive, erasures);
         begin.run();
         archive.read(selection, (previousEpoch, records) -> show(erasures.applyWithCopies(records)));
     }
