@@ -1,6 +1,5 @@
 package io.replicatedlog.backup;
 
-import java.util.Set;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.log.Entry;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

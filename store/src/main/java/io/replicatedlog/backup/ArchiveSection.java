@@ -1,8 +1,5 @@
 package io.replicatedlog.backup;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.Set;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.RecordFormat;
@@ -14,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A {@link Range} of an archive, as offsets. It never ends inside an atomic append. Not thread-safe.

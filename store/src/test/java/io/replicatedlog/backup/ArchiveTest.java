@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -275,8 +276,8 @@ class ArchiveTest {
     }
 
     @Test
-    void shouldRestoreTheLogAsItWasAndNameTheLaterErasures() throws IOException {
-        tasks.restore(archive, until(26), folder.resolve("data"), null);
+    void shouldRestoreTheLogAsItWasAndNameTheUndoneErasure() throws IOException {
+        tasks.restore(archive, until(26), Set.of("27"), folder.resolve("data"), null);
 
         assertThat(lines)
                 .satisfiesExactly(

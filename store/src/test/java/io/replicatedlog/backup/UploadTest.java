@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.identity.Lineage;
 import io.replicatedlog.syntax.Age;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,6 +145,23 @@ class UploadTest extends BackupsOfANode {
         backUp();
         tasks.prune(all, question -> true);
         assertThat(parts()).hasSize(1);
+    }
+
+    @Test
+    void shouldContinueInTheSameFolderAfterARestore() throws IOException {
+        upload = Optional.of(bucket.remote("s3"));
+        append("s", "restored");
+        append("customer-1", SECRET);
+        backUp();
+        node.lineage = Lineage.NONE.forked(node.log, 1);
+        node.log = new UUID(3, 4);
+        node.entries = node.entries.subList(0, 1);
+        erase("customer-1");
+
+        backUp("", "0s");
+
+        assertThat(bucket.bytes()).contains("restored", node.lineage.toString()).doesNotContain(SECRET);
+        assertHasTheLocalParts();
     }
 
     private void uploadAndErase(String api) throws IOException {

@@ -414,9 +414,10 @@ class ErasureModelTest {
             fork = ends.isEmpty() || random.nextInt(3) == 0 ? archive.end : any(ends);
             long from = archive.start + random.nextInt(2) * random.nextLong(fork - archive.start);
             steps.add("restore --from " + from + " --until " + fork);
+            String undo = undoingAll();
             stop();
             data = "data-" + ++names;
-            succeed("restore @" + archive.name + " @" + data + " --from " + from + " --until " + fork);
+            succeed("restore @" + archive.name + " @" + data + " --from " + from + " --until " + fork + undo);
             oldLog = model.restore(fork);
             assertHasExactlyTheRest(data, from, fork);
             start();
@@ -438,6 +439,10 @@ class ErasureModelTest {
             agedEnd = 0;
             nights.replaceAll(night -> new Night(night.hours(), Math.min(night.offset(), fork)));
             actFirst();
+        }
+
+        private String undoingAll() {
+            return " --undo " + node.primaryLog().logId().orElseThrow();
         }
 
         /** The first entry of a restored log has an offset that the old log has used, too. */
@@ -462,7 +467,8 @@ class ErasureModelTest {
             long until = any(moments);
             if (until > archive.start) {
                 steps.add("restore --until " + until);
-                String output = succeed("restore @" + archive.name + " @drill-" + ++names + " --until " + until);
+                String output =
+                        succeed("restore @" + archive.name + " @drill-" + ++names + " --until " + until + undoingAll());
                 assertHas("drill-" + names, wasThere(until).and(message -> message.isArchived));
                 assertThat(output.contains("Not recovered"))
                         .as(output)

@@ -60,6 +60,7 @@ class ArchiveIT {
     @Test
     void shouldReadVerifyAndRestoreFromTheBucketAlone() throws IOException {
         String day;
+        long erasure;
         try (Bucket bucket = new Bucket(folder)) {
             append("order-1", "billed");
             append("audit-1", "too early");
@@ -74,6 +75,7 @@ class ArchiveIT {
             run(BACKUP, "backup archive/");
             assertThat(run(ADMIN, "trim --archived archive --keep 1d"))
                     .startsWith("Deleted 0 entries: no entry is both archived and older than 1d");
+            erasure = primary.admin().end();
             assertThat(primary.admin()
                             .post("/api/v1/erase", "{\"streams\":\"audit-2\",\"reason\":\"asked\"}")
                             .status())
@@ -97,11 +99,29 @@ class ArchiveIT {
                 .isEqualTo("login\nErased entries of audit-* are left out\n");
         assertThat(run("", "audit verify evidence --keep 0s --backup fetched")).contains("entries match");
         try (LibertyNode restored = LibertyCluster.node("archive", "restored", Map.of())) {
-            run("", "restore fetched " + restored.data());
+            assertThat(run("", "restore fetched " + restored.data() + " --until " + erasure))
+                    .contains("Repeated: erasure " + erasure);
             restored.launch().awaitReady();
             assertThat(Program.jar("consume", "billing", "order-*", "--until-end", "--url", restored.url(), "--", "cat")
                             .output())
                     .isEqualTo("not billed yet");
+            assertThat(Program.jar(
+                                    "consume",
+                                    "copies",
+                                    "audit-2",
+                                    "--erasures",
+                                    "--until-end",
+                                    "--url",
+                                    restored.url(),
+                                    "--",
+                                    "cat")
+                            .output())
+                    .startsWith("{\"streams\":\"audit-2\"");
+            assertThat(Program.jar("backup", "fetched/", "--erase-after", "0s", "--url", restored.url())
+                            .in(folder)
+                            .output())
+                    .contains("continues with log", "Removed erased messages from 1 part");
+            assertThat(run("", "check fetched")).contains("also keeps the entries from offset " + erasure);
         }
     }
 

@@ -170,7 +170,7 @@ class ProtectedTrailIT {
         nodes.forEach(LibertyNode::kill);
         nodes.forEach(LibertyNode::moveDataAway);
 
-        assertThat(run(BACKUP, "restore archive/ " + nodes.get(0).data() + " --until " + wrong))
+        assertThat(run(BACKUP, "restore archive/ " + nodes.get(0).data() + " --until " + wrong + " --undo " + wrong))
                 .contains("Left out: erasure " + wrong, "audit-*")
                 .doesNotContain("Not recovered");
         cluster.start();
@@ -180,8 +180,8 @@ class ProtectedTrailIT {
         assertThat(run(AUDITOR, VERIFY)).contains("accepted replacement");
         assertThat(cluster.members)
                 .noneMatch(member -> hasTheAddress(member.node().data()));
-        run(BACKUP, "backup new-archive/");
-        assertThat(run("log-trimmer", "trim --archived new-archive/ --keep 0s")).doesNotStartWith("Deleted 0");
+        run(BACKUP, "backup archive/");
+        assertThat(run("log-trimmer", "trim --archived archive/ --keep 0s")).doesNotStartWith("Deleted 0");
     }
 
     private String run(String roles, String line) {
