@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Answers the reads and the backups of commands from a single node in this process, without the platform. */
 public final class ReadServer implements AutoCloseable {
@@ -80,6 +81,13 @@ public final class ReadServer implements AutoCloseable {
         if ("cluster".equals(path)) {
             out.write("""
                     {"role":"PRIMARY","mode":"READ_WRITE","logId":"%s","start":%d,"end":%d,"committed":%<d}""".formatted(node.primaryLog().logId().orElseThrow(), log.start(), log.end())
+                    .getBytes(UTF_8));
+        } else if ("history".equals(path)) {
+            String forks = node.storage().identity().load().lineage().forks().stream()
+                    .map(fork -> "{\"logId\":\"%s\",\"offset\":%d}".formatted(fork.logId(), fork.offset()))
+                    .collect(Collectors.joining(","));
+            out.write("{\"logId\":\"%s\",\"forks\":[%s]}"
+                    .formatted(node.primaryLog().logId().orElseThrow(), forks)
                     .getBytes(UTF_8));
         } else if ("backup".equals(path)) {
             long from = query.containsKey("from") ? Long.parseLong(query.get("from")) : log.start();
