@@ -1,7 +1,6 @@
 package io.replicatedlog.syntax;
 
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** The allowed names of streams. The names {@code .} and {@code ..} disappear from URLs. */
 public final class StreamName {
@@ -24,12 +23,18 @@ public final class StreamName {
     /** The starts of the names of a consumer's streams. */
     public static final List<String> OF_CONSUMERS = List.of(POSITIONS, FAILED);
 
-    private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
+    private static final int MAX_CHARS = 200;
 
     private StreamName() {}
 
     public static boolean isValid(String name) {
-        return VALID.matcher(name).matches();
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c > '~' || !Character.isLetterOrDigit(c) && "-_.~:".indexOf(c) < 0) {
+                return false;
+            }
+        }
+        return !name.isEmpty() && name.length() <= MAX_CHARS && !".".equals(name) && !"..".equals(name);
     }
 
     /** Returns whether a name can start with this text. */

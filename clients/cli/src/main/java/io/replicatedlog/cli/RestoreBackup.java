@@ -6,47 +6,26 @@ import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.backup.Range;
 import io.replicatedlog.cli.entries.RangeOptions;
 import io.replicatedlog.cli.node.ConfiguredNode;
-import io.replicatedlog.cli.node.SystemdUnit;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.log.RetentionAge;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(name = "restore", description = "Restore a backup into a data directory, for the first node of a new log.")
-final class RestoreBackup implements Callable<Integer> {
+final class RestoreBackup extends NewDirectoryCommand {
 
     private final Shell shell;
 
-    @Spec
-    CommandSpec command;
-
     @Parameters(index = "0", paramLabel = "FILE", description = "A file, an archive, or - for standard input.")
     String file;
-
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "DIRECTORY",
-            description = "The data directory. It must be empty or not exist yet.")
-    Path directory;
-
-    @Option(
-            names = Main.CONFIG,
-            paramLabel = "DIR",
-            description = "Instead of DIRECTORY, use the data directory set in this node configuration from init.")
-    Path config;
 
     @Mixin
     RangeOptions entries;
@@ -65,9 +44,6 @@ final class RestoreBackup implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if ((directory == null) == (config == null)) {
-            throw new ParameterException(command.commandLine(), "Give either DIRECTORY, or --config");
-        }
         Range range = entries.range(shell);
         if (range.equals(Range.ALL) && !undone.isEmpty()) {
             throw new ParameterException(command.commandLine(), "--undo needs --until or --log-id");
@@ -76,9 +52,7 @@ final class RestoreBackup implements Callable<Integer> {
             throw new CommandFailure(
                     "--log-id, --from and --until need a file or an archive, and cannot read standard input");
         }
-        ConfiguredNode node = config == null
-                ? new ConfiguredNode(directory, shell.environment())
-                : ConfiguredNode.of(config, shell.environment(), SystemdUnit.installed(), shell::note);
+        ConfiguredNode node = node(shell);
         RetentionAge retention = RetentionAge.ofEnvironment(node.settings()).orElse(null);
         if (!range.equals(Range.ALL) || Archive.isMeant(file)) {
             shell.archives(shell::print)

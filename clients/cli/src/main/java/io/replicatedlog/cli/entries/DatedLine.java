@@ -10,26 +10,11 @@ import jakarta.json.JsonException;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParser.Event;
 import java.io.StringReader;
-import java.time.DateTimeException;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
-import java.util.Locale;
 import java.util.NoSuchElementException;
-import java.util.function.IntUnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** One line in the input of {@code import}: the members of an NDJSON append or of an export, with a {@code timestamp}. */
 final class DatedLine {
 
-    /** A time in March 1973. Every time in seconds is lower. */
-    private static final long MIN_NUMBER_MS = 100_000_000_000L;
-
-    /** ISO 8601, also as databases write it. A {@code DateTimeFormatter} would take longer than all other work on a line. */
-    private static final Pattern TIME = Pattern.compile(
-            "(\\d{4})-(\\d\\d)-(\\d\\d)[Tt ](\\d\\d):(\\d\\d)(?::(\\d\\d)(?:\\.(\\d{1,3})\\d*+)?)? ?([Zz]|[+-][\\d:]++)?");
-
-    private static final String NO_TIME = "is neither milliseconds since 1970 nor a time like 2024-12-24T18:00:00Z";
     private static final int MAX_SHOWN_CHARS = 60;
 
     private final int maxMessageBytes;
@@ -159,44 +144,12 @@ final class DatedLine {
 
     private static long time(Event value, JsonParser parser) {
         String text = value == Event.VALUE_NUMBER || value == Event.VALUE_STRING ? parser.getString() : "";
-        if (value == Event.VALUE_NUMBER || !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            long ms = (long) Double.parseDouble(text); // SQL gives a fraction
-            if (ms < MIN_NUMBER_MS) {
-                throw badTime(text, "is too low for milliseconds since 1970; multiply seconds by 1000", null);
-            }
-            return ms;
-        }
         try {
-            return timeOfText(text);
-        } catch (DateTimeException e) {
-            throw badTime(text, NO_TIME, e);
+            return value == Event.VALUE_NUMBER ? TimeText.ofNumber(text) : TimeText.ofString(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "Its timestamp " + (text.isEmpty() ? "" : shown(text) + " ") + e.getMessage(), e);
         }
-    }
-
-    private static long timeOfText(String text) {
-        Matcher parts = TIME.matcher(text);
-        if (!parts.matches()) {
-            throw badTime(text, NO_TIME, null);
-        }
-        String zone = parts.group(8);
-        if (zone == null) {
-            throw badTime(text, "has no zone; add Z for UTC, or an offset like +01:00", null);
-        }
-        IntUnaryOperator number =
-                group -> parts.start(group) < 0 ? 0 : Integer.parseInt(text, parts.start(group), parts.end(group), 10);
-        long seconds = LocalDate.of(number.applyAsInt(1), number.applyAsInt(2), number.applyAsInt(3))
-                .atTime(number.applyAsInt(4), number.applyAsInt(5), number.applyAsInt(6))
-                .toEpochSecond(ZoneOffset.of(zone.toUpperCase(Locale.ROOT)));
-        long ms = 1000 * seconds + number.applyAsInt(7) * Math.powExact(10, 3 - (parts.end(7) - parts.start(7)));
-        if (ms < 0) {
-            throw badTime(text, "is before 1970", null);
-        }
-        return ms;
-    }
-
-    private static IllegalArgumentException badTime(String text, String fault, RuntimeException cause) {
-        return new IllegalArgumentException(
-                "Its timestamp " + (text.isEmpty() ? "" : shown(text) + " ") + fault, cause);
     }
 
     private static String shown(String text) {
