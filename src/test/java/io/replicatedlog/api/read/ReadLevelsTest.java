@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -205,7 +206,11 @@ class ReadLevelsTest {
                 .with(HttpHeaders.class, stub(HttpHeaders.class, (method, none) -> List.of(accepted)))
                 .with(EventStreams.class, new EventStreams() {
                     @Override
-                    void open(HttpServletRequest any, EntrySource source, long from, ReadParameters given) {
+                    void open(
+                            HttpServletRequest any,
+                            EntrySource source,
+                            Optional<EventId> resumed,
+                            ReadParameters given) {
                         response.complete(ReadFormat.ending(Response.ok(), source.end()));
                     }
                 })
