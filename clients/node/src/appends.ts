@@ -3,6 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Failure } from './connections.js';
 import { OutcomeUnknownError, RefusedError, UnavailableError } from './errors.js';
+import type { History } from './history.js';
 import { FINAL_FOR_ALL_TRIES, judge, type Nodes, type Problem, Tries } from './nodes.js';
 import type { Appended, CallOptions } from './options.js';
 import { BEHIND_FAILED_ERASURE, CallOrder } from './order.js';
@@ -36,6 +37,8 @@ export interface Append {
   /** Until the first try, each success of the queue moves the deadline this far ahead. */
   patienceMs: number;
   signal?: AbortSignal;
+  /** Of the reads on which its conditions depend. */
+  witness?: Witness;
 }
 
 export type Limits = Pick<Append, 'deadline' | 'patienceMs'>;
@@ -202,6 +205,7 @@ export class AppendQueue {
   /** Sends the first appends once. */
   async #attempt(signal: AbortSignal): Promise<void> {
     await this.#tries.pause(Infinity, signal);
+    await this.nodes.survey(Infinity, signal);
     try {
       if (await this.#knowsOffset(signal)) await this.#send(this.#nextRequest(), signal);
     } catch (error) {
@@ -223,11 +227,14 @@ export class AppendQueue {
   #nextRequest(): Pending[] {
     const request: Pending[] = [];
     let [characters, messages] = [0, 0];
+    const logs = new Set<string>(); // a request names only one place
     for (const pending of this.#waiting) {
       if (this.order.isHeld(pending.call)) break;
       characters += pending.members.length;
       messages += pending.count;
-      if (request.length === this.#requestAppends || (request.length > 0 && (characters > REQUEST_CHARACTERS || messages > REQUEST_MESSAGES))) break;
+      if (pending.witness) logs.add(pending.witness.history.logId);
+      const isFull = characters > REQUEST_CHARACTERS || messages > REQUEST_MESSAGES || logs.size > 1;
+      if (request.length === this.#requestAppends || (request.length > 0 && isFull)) break;
       request.push(pending);
     }
     return request;
@@ -237,6 +244,7 @@ export class AppendQueue {
     if (request.length === 0 || signal.aborted) return;
     // A node that has forgotten keys since that offset refuses a repeat, instead of storing it twice.
     const body = request.map(({ mayBeStored, since, members }) => `{${mayBeStored ? `"since":${since},` : ''}${members}\n`).join('');
+    const place = request.flatMap(({ witness }) => witness ?? []).sort((one, other) => other.end - one.end)[0]?.place;
     const before = request.map(({ mayBeStored }) => mayBeStored);
     for (const pending of request) {
       Object.assign(pending, { deadline: this.#deadlineOf(pending), patienceMs: 0, since: pending.since ?? this.nodes.known.offset, mayBeStored: true });
@@ -244,22 +252,22 @@ export class AppendQueue {
     const restore = () => request.forEach((pending, i) => (pending.mayBeStored = before[i] === true));
     let answer;
     try {
-      answer = await this.#tries.next<Line[]>({ path: 'v1/appends', deadline: Infinity, body, lines: request.length, lastEntry: this.witness?.lastEntry, signal });
+      answer = await this.#tries.next<Line[]>({ path: 'v1/appends', deadline: Infinity, body, lines: request.length, place, lastEntry: this.witness?.lastEntry, signal });
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       restore();
-      // One line may be the cause, or a lower limit of the log.
-      if (request.length > 1 && [400, 413].includes(error.status)) this.#requestAppends = request.length >> 1;
+      // The cause may be one append, or a lower limit of the log.
+      if (request.length > 1 && [400, 409, 413].includes(error.status)) this.#requestAppends = request.length >> 1;
       else request.forEach((pending) => this.#refuse(pending, error));
       return;
     }
     if ('body' in answer || !answer.mayBeStored) restore();
-    if ('body' in answer) this.#read(request, answer.body, answer.logId);
+    if ('body' in answer) this.#read(request, answer.body, answer.history);
   }
 
-  #read(request: Pending[], lines: Line[], logId: string): void {
+  #read(request: Pending[], lines: Line[], history: History): void {
     const size = this.#waiting.size;
-    const [failure] = request.flatMap((pending, i) => this.#readLine(pending, lines[i] as Line, logId) ?? []);
+    const [failure] = request.flatMap((pending, i) => this.#readLine(pending, lines[i] as Line, history) ?? []);
     if (this.#waiting.size < size) {
       this.#succeededAt = now();
       this.#requestAppends = Math.min(REQUEST_APPENDS, 2 * this.#requestAppends);
@@ -268,12 +276,13 @@ export class AppendQueue {
     if (failure) this.#tries.failed(failure);
   }
 
-  #readLine(pending: Pending, line: Line, logId: string): Failure | undefined {
+  #readLine(pending: Pending, line: Line, history: History): Failure | undefined {
     const { offset, count = 1, satisfied = true, status = satisfied ? 200 : 202 } = line;
     if (status === 200) {
       if (!pending.hasOwnKey) this.nodes.known = { offset, at: now() }; // the caller's key may give an old offset
       this.#remove(pending);
-      pending.resolve({ offset, count, logId });
+      pending.witness?.passed(history, offset + count);
+      pending.resolve({ offset, count, logId: history.originOf(offset) });
       return undefined;
     }
     try {

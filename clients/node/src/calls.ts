@@ -7,7 +7,7 @@ import { Nodes } from './nodes.js';
 import type { AppendOptions, Filter, LogOptions } from './options.js';
 import { now } from './time.js';
 import { membersOf, textOf } from './values.js';
-import type { Witness } from './witness.js';
+import { offsetOf, type Witness } from './witness.js';
 
 export const PAGE_ENTRIES = 1_000;
 export const POLL_MS = 1_000;
@@ -76,7 +76,7 @@ export class Calls {
   }
 
   /** Checks and encodes an append. */
-  encode(values: Record<string, readonly unknown[]>, options: AppendOptions, logId = ''): Append {
+  encode(values: Record<string, readonly unknown[]>, options: AppendOptions, witness?: Witness): Append {
     const { key, since, expect, w, timeoutMs, signal } = options;
     const entries = membersOf(values, 'The values', "{ 'order-17': [value] }").map(([stream, some]) => {
       if (!Array.isArray(some)) throw new TypeError(`Expected an array of values for ${stream}`);
@@ -94,13 +94,14 @@ export class Calls {
     }
     const used = String(key ?? randomUUID());
     return {
-      members: JSON.stringify({ key: used, entries, expect, w, logId: logId || undefined, timeoutMs: APPEND_MS }).slice(1),
+      members: JSON.stringify({ key: used, entries, expect, w, logId: witness?.history.logId || undefined, timeoutMs: APPEND_MS }).slice(1),
       count: entries.reduce((sum, { messages }) => sum + messages.length, 0),
       key: used,
       hasOwnKey: key !== undefined,
       since,
       ...this.limits(timeoutMs),
       signal,
+      witness,
     };
   }
 
@@ -109,15 +110,20 @@ export class Calls {
     const given = Object.entries<Query[string]>({ level: 'linearizable', limit: PAGE_ENTRIES, ...query })
       .flatMap(([name, values]) => [values ?? []].flat().map((value): [string, string] => [name, String(value)]));
     const waitMs = Number(query.waitMs ?? 0);
-    const answer = await this.nodes.call<Ends & { entries: Stored[] }>({
+    const known = this.nodes.log.history;
+    if (witness.history.logId === known.logId) witness.history = known; // a resumed read lacks the forks
+    const { body, history, lastEntry } = await this.nodes.call<Ends & { entries: Stored[] }>({
       path: pathOf(streams) + new URLSearchParams(given).toString(),
       deadline: deadline + waitMs,
-      logId: witness.logId,
+      place: witness.place,
       lastEntry: witness.lastEntry,
       waitMs,
       signal,
     });
-    witness.passed(answer.logId, answer.lastEntry);
-    return { ...answer.body, entries: answer.body.entries.map((stored) => new Entry<T>(answer.logId, stored)) };
+    const entries = body.entries.map((stored) => new Entry<T>(history.originOf(stored.offset), stored));
+    const end = Math.min(body.next, body.committed);
+    // The reader does not depend on the entries behind a full page.
+    witness.passed(history, end, offsetOf(lastEntry) >= end ? (entries.at(-1)?.position ?? lastEntry) : lastEntry);
+    return { ...body, entries };
   }
 }

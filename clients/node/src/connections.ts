@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { createSecureContext } from 'node:tls';
+import { History } from './history.js';
 import { clearTimeout, setTimeout } from './time.js';
 
 /** A node closes an idle connection after 75 s. */
@@ -15,12 +16,13 @@ export interface Failure {
   why: string;
   mayBeStored?: boolean;
   isHopeless?: boolean;
+  isWrongLog?: boolean;
 }
 
 export interface Response {
   status: number;
   reason: string;
-  logId: string;
+  history: History;
   lastEntry: string;
   text: string;
 }
@@ -37,8 +39,11 @@ export class Connections {
     this.#secure = new https.Agent({ keepAlive: true, timeout: IDLE_MS, ...trust });
   }
 
-  /** @param silenceMs the longest time without a part of the answer; a long answer may take any time */
-  exchange(url: string, headers: Record<string, string>, body: string | undefined, silenceMs: number, signal?: AbortSignal): Promise<Response | Failure> {
+  /**
+   * @param silenceMs the longest time without a part of the answer; a long answer may take any time
+   * @param isBackground the process may end before the answer
+   */
+  exchange(url: string, headers: Record<string, string>, body: string | undefined, silenceMs: number, signal?: AbortSignal, isBackground = false): Promise<Response | Failure> {
     const isSecure = url.startsWith('https:');
     const options = { method: body === undefined ? 'GET' : 'POST', headers, agent: isSecure ? this.#secure : this.#plain };
     return new Promise((resolve) => {
@@ -55,8 +60,10 @@ export class Connections {
       };
       const fail = (error: Error) => end({ ...causeOf(error), mayBeStored: isConnected });
       const timer = setTimeout(giveUp, silenceMs);
+      if (isBackground) timer.unref();
       signal?.addEventListener('abort', giveUp);
       request.on('error', fail).once('socket', (socket) => {
+        if (isBackground) socket.unref();
         if (request.reusedSocket) isConnected = true;
         else socket.once(isSecure ? 'secureConnect' : 'connect', () => (isConnected = true));
       });
@@ -64,8 +71,8 @@ export class Connections {
         const parts: Buffer[] = [];
         response.on('error', fail).on('data', (part: Buffer) => parts.push(part) && timer.refresh());
         response.once('end', () => {
-          const { statusCode: status = 0, statusMessage = '', headers: { 'www-authenticate': challenge, 'log-id': logId = '', 'log-last-entry': lastEntry = '' } } = response;
-          end({ status, reason: challenge ?? statusMessage, logId: String(logId), lastEntry: String(lastEntry), text: Buffer.concat(parts).toString() });
+          const { statusCode: status = 0, statusMessage = '', headers: { 'www-authenticate': challenge, 'log-id': logId = '', 'log-forks': forks = '', 'log-last-entry': lastEntry = '' } } = response;
+          end({ status, reason: challenge ?? statusMessage, history: new History(String(logId), String(forks)), lastEntry: String(lastEntry), text: Buffer.concat(parts).toString() });
         });
       });
       if (signal?.aborted) giveUp();

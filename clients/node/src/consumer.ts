@@ -160,17 +160,24 @@ export class Consumer {
     } catch (error) {
       if (error instanceof ConflictError || this.#isStopped()) return;
       if (error instanceof LogReplacedError) {
-        this.#warnings.say('starts over at the position in the new log: the log was restored or replaced');
+        this.#warnOfLoss(error.lostFrom);
         this.#witness.forget();
         [this.#stored, this.#unstored] = [undefined, undefined];
         return;
       }
-      const isLateToken = error instanceof RefusedError && error.status === 401 && this.#witness.logId !== '';
+      const isLateToken = error instanceof RefusedError && error.status === 401 && this.#witness.history.logId !== '';
       const mayPass = error instanceof UnavailableError || error instanceof OutcomeUnknownError || isLateToken;
       if (!mayPass || error instanceof HopelessError) throw error;
       this.#warnings.failing(error.message);
       await pause(1_000, this.#signal);
     }
+  }
+
+  /** The loss of later entries, such as its own positions, is no news to the handler. */
+  #warnOfLoss(fork: number | undefined): void {
+    const passed = this.#stored ? this.#position.next : 0;
+    if (fork === undefined) this.#warnings.say('starts over at the position in the new log: the log was restored or replaced');
+    else if (fork < passed) this.#warnings.say(`starts over at the position in the restored log: the entries from offset ${fork} to before ${passed} are lost`);
   }
 
   // --- positions
@@ -238,7 +245,7 @@ export class Consumer {
     const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
     const sentAt = now();
     const key = randomBytes(KEY_BYTES).toString('base64url');
-    const { offset, count } = await this.#queue.add(this.calls.encode(values, { key, expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness.logId));
+    const { offset, count } = await this.#queue.add(this.calls.encode(values, { key, expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness));
     [this.#expected, this.#sentAt, this.#graceMs] = [offset + count, sentAt, graceMs];
     [this.#stored, this.#position, this.#hasProgress, this.#workMs] = [position, { ...position }, false, 0];
   }
@@ -359,7 +366,7 @@ export class Consumer {
     if (typeof stream !== 'string' || typeof offset !== 'number') return undefined;
     const entry = await unlessTrimmed(this.#reread(stream, offset));
     if (!(entry instanceof TrimmedError)) return entry;
-    if (typeof message === 'string') return new Entry(record.logId, { stream, offset, message, timestamp: record.timestamp });
+    if (typeof message === 'string') return new Entry(this.#witness.history.originOf(offset), { stream, offset, message, timestamp: record.timestamp });
     this.#position.lostBelow = Math.max(this.#position.lostBelow ?? 0, record.offset + 1);
     return undefined;
   }

@@ -4,7 +4,7 @@ import type { AppendQueue } from './appends.js';
 import { type Calls, requireStream } from './calls.js';
 import type { DecisionQueue, Timed } from './decision-queue.js';
 import type { Entry } from './entry.js';
-import { ConflictError, ErasedError } from './errors.js';
+import { ConflictError, ErasedError, LogReplacedError } from './errors.js';
 import type { Appended, DecideAllOptions } from './options.js';
 import { now, pause } from './time.js';
 import { membersOf } from './values.js';
@@ -52,7 +52,7 @@ export class Decider<T> {
       if (values.length === 0) return undefined;
       const expect = Object.fromEntries([...this.#streams.keys()].map((stream) => [stream, end]));
       try {
-        return await queue.add(this.calls.encode(Object.fromEntries(values), { expect, signal, timeoutMs: this.#deadline - now() }, this.#witness.logId));
+        return await queue.add(this.calls.encode(Object.fromEntries(values), { expect, signal, timeoutMs: this.#deadline - now() }, this.#witness));
       } catch (error) {
         if (!(error instanceof ConflictError)) throw error;
         await pause(Math.random() * Math.min(200, 5 * conflicts), signal);
@@ -70,11 +70,22 @@ export class Decider<T> {
         if (page.erased && !this.options.acceptErased) {
           throw new ErasedError(`${stream} has erased entries, so its state is unknown; acceptErased decides without them`, 'erased');
         }
-        const until: number = (end ??= page.committed);
+        const until: number = (end ??= this.#dependOn(page.committed));
         known.entries.push(...page.entries.filter(({ offset }) => offset < until));
         known.next = Math.max(known.next, Math.min(page.next, until));
       }
     }
     return end ?? 0;
+  }
+
+  /** A snapshot from beyond the end of the log has events that the log has lost. */
+  #dependOn(end: number): number {
+    const start = Math.max(...[...this.#streams.values()].map(({ next }) => next));
+    if (start > end) {
+      const why = `The decision starts at offset ${start}, but the log ends at ${end}: it was restored or replaced; discard the snapshot`;
+      throw new LogReplacedError(why, 'log-replaced', 409, end, start);
+    }
+    this.#witness.end = end;
+    return end;
   }
 }

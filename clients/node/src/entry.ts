@@ -30,6 +30,7 @@ export class Entry<T = unknown> {
   readonly #message: string;
 
   constructor(
+    /** The log in which it was first appended, also after a restore. */
     readonly logId: string,
     stored: Stored,
   ) {
@@ -54,7 +55,7 @@ export class Entry<T = unknown> {
     return valueOf(this.message) as T;
   }
 
-  /** The same for each delivery of this entry, and for no other entry. */
+  /** The same for each delivery of this entry, also after a restore, and for no other entry. */
   get id(): string {
     return `${this.logId}:${this.offset}`;
   }

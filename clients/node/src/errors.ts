@@ -22,9 +22,22 @@ export class ConflictError extends RefusedError {
   override name = 'ConflictError';
 }
 
-/** The log was restored, reverted or replaced, so earlier offsets may mean other entries. */
+/**
+ * The log was restored, reverted or replaced, and lacks entries that the call depends on.
+ * Those are the ones from `lostFrom` to before `lostBefore`. Both are undefined if any offset may mean another entry.
+ */
 export class LogReplacedError extends RefusedError {
   override name = 'LogReplacedError';
+
+  constructor(
+    message: string,
+    type: string,
+    status = 0,
+    readonly lostFrom?: number,
+    readonly lostBefore?: number,
+  ) {
+    super(message, type, status);
+  }
 }
 
 /** A message that the call needs is erased. */

@@ -79,7 +79,7 @@ export class Log {
    */
   async *read<T = unknown>(streams?: string, options: ReadOptions = {}): AsyncGenerator<Entry<T>, void> {
     known.check(options, known.READ);
-    const witness = new Witness(options.logId, options.lastEntry);
+    const witness = new Witness(options);
     let page = await this.#firstPage<T>(streams, witness, options);
     const end = page.committed; // or writers could keep the read from ending
     yield* page.entries;
@@ -109,7 +109,7 @@ export class Log {
       left -= page.entries.length;
       if (page.trimmed && left > 0 && start !== 'oldest') throw new TrimmedError(`The entries before offset ${page.start} are trimmed`, page.start);
       if (!page.more) return;
-      from = page.next;
+      [from, witness.end] = [page.next, page.next + 1];
     }
   }
 
@@ -118,9 +118,9 @@ export class Log {
     known.check(options, known.FOLLOW);
     const warnings = new Warnings(`The follower of ${streams ?? 'the log'}`, this.#calls.warn);
     const isStopped = () => options.signal?.aborted || this.#calls.nodes.isClosed;
-    const witness = new Witness(options.logId, options.lastEntry);
+    const witness = new Witness(options);
     let page: Page<T> | undefined;
-    let end: number | undefined;
+    let end = Infinity;
     while (!isStopped()) {
       try {
         page = await (page
@@ -137,13 +137,14 @@ export class Log {
       }
       warnings.working();
       for (const entry of page.entries) if (!isStopped()) yield entry;
-      if (page.next >= (end ??= page.committed) && !isStopped()) await options.caughtUp?.(page.next);
+      end = Math.min(end, page.committed); // a restored log may be shorter
+      if (page.next >= end && !isStopped()) await options.caughtUp?.(page.next);
     }
   }
 
   /**
    * Reads a stream, and appends the values that `decision` returns. After a faster writer, it decides again.
-   * Throws a `TrimmedError` or an `ErasedError` if entries from its start on are lost.
+   * Throws a `TrimmedError` or an `ErasedError` if entries from its start on are lost, and a `LogReplacedError` if the log ends before it.
    *
    * @returns `undefined` if there is nothing to append
    */

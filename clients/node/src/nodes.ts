@@ -4,6 +4,8 @@ import { setMaxListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Connections, type Failure, type Response, TIME_OUT } from './connections.js';
 import { ConflictError, HopelessError, LogReplacedError, OutcomeUnknownError, RefusedError, TrimmedError, UnavailableError } from './errors.js';
+import type { History } from './history.js';
+import { KnownLog } from './known-log.js';
 import type { LogOptions } from './options.js';
 import { backoffMs, now, pause } from './time.js';
 import { Turns } from './turns.js';
@@ -19,6 +21,9 @@ const READ_CONNECTIONS = 6;
 /** After these statuses, another node or a later try may succeed. */
 const TEMPORARY = [408, 429, 500, 502, 503, 504, 507];
 
+/** The node has another log than the request names, and has done nothing. */
+const WRONG_LOG = 421;
+
 /** These refusals hold for each try of an append, also for one that is still under way. */
 export const FINAL_FOR_ALL_TRIES = [400, 412, 413, 422];
 
@@ -32,8 +37,10 @@ export interface Request {
   body?: string;
   /** The number of appends in the body. The answer is then an array with as many outcomes. */
   lines?: number;
-  logId?: string;
+  /** The headers of a witness. */
+  place?: Record<string, string>;
   lastEntry?: string;
+  isSurvey?: boolean;
   /** The time for which the node may hold a read. */
   waitMs?: number;
   signal?: AbortSignal;
@@ -41,7 +48,7 @@ export interface Request {
 
 export interface Answer<B> {
   body: B;
-  logId: string;
+  history: History;
   lastEntry: string;
 }
 
@@ -50,6 +57,8 @@ export interface Problem {
   detail?: string;
   appended?: string;
   start?: number;
+  lostFrom?: number;
+  lostBefore?: number;
 }
 
 /** All calls stay with one node until it fails. */
@@ -58,6 +67,7 @@ export class Nodes {
   readonly #options: LogOptions;
   readonly #connections: Connections;
   readonly #turns = new Turns(READ_CONNECTIONS);
+  readonly log = new KnownLog();
   current = 0;
   followsFixture = false;
   isClosed = false;
@@ -104,6 +114,25 @@ export class Nodes {
     if (this.urls.includes(url)) this.current = this.urls.indexOf(url);
   }
 
+  /** Asks all nodes for their logs if that is due, and waits for the survey. */
+  async survey(deadline: number, signal?: AbortSignal): Promise<void> {
+    if (this.log.beginSurvey(this.urls, (url) => this.#ask(url))) this.known = { offset: 0, at: -Infinity }; // it may be of another log
+    await this.log.surveyed(deadline, signal);
+  }
+
+  async #ask(url: string): Promise<History | undefined> {
+    const result = await this.send(url, { path: 'v1/history', deadline: 0, isSurvey: true }, ANSWER_MS).catch(() => undefined);
+    return result && 'body' in result ? result.history : undefined;
+  }
+
+  /** The node for the next request. Throws if the URLs lead to several logs. */
+  choose(): number {
+    const [urls, found] = [this.urls, this.log.judge()];
+    const first = this.current % urls.length;
+    if (found.length > 0) this.prefer([...urls.slice(first), ...urls].find((url) => found.includes(url)));
+    return this.current % urls.length;
+  }
+
   close(): void {
     this.isClosed = true;
     this.#connections.close();
@@ -117,6 +146,7 @@ export class Nodes {
     const tries = new Tries(this);
     for (let mayBeMade = false; ; ) {
       await tries.pause(deadline, signal);
+      if (!this.isClosed && !signal?.aborted) await this.survey(deadline, signal);
       const endTurn = waitMs ? () => {} : await this.#turns.take(deadline, signal);
       let result: Answer<B> | Failure;
       try {
@@ -155,7 +185,7 @@ export class Nodes {
   }
 
   /** One try. @param limitMs the longest silence */
-  async send<B>(url: string, { path, body, lines, logId, lastEntry, signal }: Request, limitMs: number): Promise<Answer<B> | Failure> {
+  async send<B>(url: string, { path, body, lines, place, lastEntry, isSurvey, signal }: Request, limitMs: number): Promise<Answer<B> | Failure> {
     let token: string;
     try {
       token = await this.#presentToken(limitMs);
@@ -163,14 +193,17 @@ export class Nodes {
       // The file is being renewed, or the issuer is down.
       return { why: `cannot use the token${this.#options.tokenFile ? ' file' : ''}: ${(error as Error | undefined)?.message}` };
     }
+    const known = isSurvey ? '' : this.log.history.logId;
     const headers = {
       ...(token && { Authorization: `Bearer ${token}` }),
-      ...(logId && { 'Log-Id': logId }),
+      ...(known && { 'Log-Known': known }),
+      ...place,
       ...(lastEntry && { 'Log-Last-Entry': lastEntry }),
       ...(body !== undefined && { 'Content-Type': lines ? 'application/x-ndjson' : 'application/json' }),
     };
-    const response = await this.#connections.exchange(`${url}/api/${path}`, headers, body, limitMs, signal);
+    const response = await this.#connections.exchange(`${url}/api/${path}`, headers, body, limitMs, signal, isSurvey);
     if ('why' in response) return response;
+    if (!isSurvey) this.log.note(url, response.history);
     return response.status === 401 && this.#hasOtherToken(token) ? { why: 'the token was renewed meanwhile' } : read<B>(url, response, lines);
   }
 
@@ -194,13 +227,12 @@ export class Tries {
   constructor(private readonly nodes: Nodes) {}
 
   async next<B>(request: Request): Promise<Answer<B> | Failure> {
-    const { urls, current } = this.nodes;
-    this.#node = current % urls.length;
-    const url = urls[this.#node] ?? '';
+    this.#node = this.nodes.choose();
+    const url = this.nodes.urls[this.#node] ?? '';
     const limitMs = Math.min(request.deadline - now(), (request.waitMs ?? 0) + ANSWER_MS + (request.body?.length ?? 0) / SLOWEST_BYTES_PER_MS);
     const result = await this.nodes.send<B>(url, request, limitMs);
     // A last, short try would hide the cause.
-    if ('why' in result && !request.signal?.aborted) this.failed(limitMs >= 1_000 ? result : (this.#failures.get(url) ?? result));
+    if ('why' in result && !request.signal?.aborted) this.failed(limitMs >= 1_000 || result.isWrongLog ? result : (this.#failures.get(url) ?? result));
     return result;
   }
 
@@ -208,7 +240,10 @@ export class Tries {
     const { urls } = this.nodes;
     this.#failures.set(urls[this.#node] ?? '', failure);
     this.nodes.current = (this.#node + 1) % urls.length;
-    if (++this.#count % urls.length === 0) {
+    const hasTriedAll = ++this.#count % urls.length === 0;
+    // A client that has started before its nodes has learnt nothing from its first survey.
+    if (failure.isWrongLog || (hasTriedAll && urls.length > 1 && !this.nodes.log.history.logId)) this.nodes.log.doubt();
+    if (hasTriedAll) {
       this.#dueAt = now() + (backoffMs(50, LONGEST_PAUSE_MS, this.#count / urls.length) * (1 + Math.random())) / 2;
     }
   }
@@ -257,14 +292,14 @@ function parsed(text: string): object | undefined {
   }
 }
 
-function read<B>(url: string, { status, reason, logId, lastEntry, text }: Response, lines?: number): Answer<B> | Failure {
+function read<B>(url: string, { status, reason, history, lastEntry, text }: Response, lines?: number): Answer<B> | Failure {
   const json = parsed(status === 200 && lines ? `[${text.trim().replaceAll('\n', ',')}]` : text);
   const problem: Problem = json ?? {};
   // A starting node answers like that, too.
   if (status === 404 && !problem.type) return { why: '404; the node is starting, or the URL is wrong', isHopeless: new URL(url).pathname !== '/' };
   if (status !== 200) return judge(status, problem, reason);
   const outcomes = Array.isArray(json) ? json.filter((line) => line?.offset !== undefined || line?.status !== undefined).length : undefined;
-  return json && outcomes === lines ? { body: json as B, logId, lastEntry } : { why: 'its answer is not that of a node', mayBeStored: true };
+  return json && outcomes === lines ? { body: json as B, history, lastEntry } : { why: 'its answer is not that of a node', mayBeStored: true };
 }
 
 /** Throws if the answer is final. */
@@ -273,8 +308,10 @@ export function judge(status: number, problem: Problem, reason = ''): Failure {
   const why = `${status} ${problem.detail ?? reason}`;
   if (status === 202) return { why: 'it is stored, but not on enough nodes yet', mayBeStored: true };
   if (TEMPORARY.includes(status)) return { why, mayBeStored: problem.appended !== 'no' };
+  if (status === WRONG_LOG) return { why, isWrongLog: true };
+  if (type === 'log-replaced') throw new LogReplacedError(why, type, status, problem.lostFrom, problem.lostBefore);
   if (type === 'trimmed') throw new TrimmedError(why, problem.start ?? 0);
-  throw new (type === 'end-moved' ? ConflictError : type === 'log-replaced' ? LogReplacedError : RefusedError)(why, type, status);
+  throw new (type === 'end-moved' ? ConflictError : RefusedError)(why, type, status);
 }
 
 /** Reports a lasting failure every 30 s, and its end. */

@@ -1,27 +1,39 @@
-// Keeps a reader in one history of one log.
+// Keeps a reader in one history.
 
-const offsetOf = (entry: string) => Number(/^(\d{1,18})@\d{1,18}$/.exec(entry)?.[1] ?? -1);
+import { History } from './history.js';
+
+export const offsetOf = (entry: string): number => Number(/^(\d{1,18})@\d{1,18}$/.exec(entry)?.[1] ?? -1);
 
 /**
- * The log that a reader has seen, and the furthest committed entry that it has passed. Each is empty while it is unknown.
- * A restored log has another id, and a reverted one lacks the entry. Both refuse a request that names these.
+ * The place of a reader: it depends on the entries of a log below `end`, and has passed the committed `lastEntry`.
+ * A log that was restored or reverted refuses a request that names these, unless it has those entries.
  */
 export class Witness {
-  constructor(
-    public logId = '',
-    public lastEntry = '',
-  ) {
+  history: History;
+  lastEntry: string;
+  end: number;
+
+  constructor({ logId = '', lastEntry = '', start }: { logId?: string; lastEntry?: string; start?: number | string } = {}) {
     if (lastEntry && offsetOf(lastEntry) < 0) throw new TypeError('lastEntry must be the position of an entry, such as 17@1798700000000');
+    this.history = new History(logId);
+    this.lastEntry = lastEntry;
+    this.end = Math.max(offsetOf(lastEntry) + 1, (logId && Number(start)) || 0);
   }
 
-  /** Notes the headers of an answer. */
-  passed(logId: string, lastEntry: string): void {
-    this.logId = logId;
+  /** Notes an answer, whose log has all earlier entries of this reader. */
+  passed(history: History, end: number, lastEntry = ''): void {
+    this.history = history;
+    this.end = Math.max(this.end, end);
     if (offsetOf(lastEntry) > offsetOf(this.lastEntry)) this.lastEntry = lastEntry;
+  }
+
+  /** The headers of a request. A node of 0.11.0 knows only the first. */
+  get place(): Record<string, string> {
+    return this.history.logId ? { 'Log-Id': this.history.logId, 'Log-Place': this.history.place(this.end) } : {};
   }
 
   /** Lets later requests accept any log. */
   forget(): void {
-    [this.logId, this.lastEntry] = ['', ''];
+    [this.history, this.lastEntry, this.end] = [new History(), '', 0];
   }
 }

@@ -5,10 +5,12 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any
 
+from ._history import History
 from ._nodes import FINAL_FOR_ALL_TRIES, Answer, Failure, Nodes, Tries, judge
 from ._order import CallOrder
 from ._steps import Steps, T
 from ._types import Appended, LogError, OutcomeUnknownError, RefusedError, UnavailableError
+from ._witness import Witness
 
 # The limits of one request. A longer append has a request of its own.
 REQUEST_APPENDS = 1_000
@@ -34,6 +36,7 @@ class Pending:
 
     __slots__ = (
         "members", "key", "has_own_key", "count", "since", "may_be_stored", "patience", "deadline", "outcome", "notify", "number",
+        "witness",
     )
 
     def __init__(self, members: bytes, count: int, key: str, has_own_key: bool, since: int | None) -> None:
@@ -48,6 +51,7 @@ class Pending:
         self.outcome: Appended | LogError | None = None
         self.notify: Callable[[], object] = bool
         self.number = 0  # in the order of the calls
+        self.witness: Witness | None = None  # of the reads on which its conditions depend
 
     def line(self) -> bytes:
         """A node that has forgotten keys since that offset refuses a repeat, instead of storing it twice."""
@@ -158,6 +162,7 @@ class AppendQueue:
         tries = self._tries
         try:
             yield from tries.pause(deadline)
+            yield from self._nodes.survey(deadline)
             if self.size > 0 and time.monotonic() < deadline and (yield from self._knows_offset(tries, deadline)):
                 yield from self._send(tries, self._next_request(), deadline)
         except RefusedError as refusal:  # of the question for the offset
@@ -179,11 +184,15 @@ class AppendQueue:
     def _next_request(self) -> list[Pending]:
         request: list[Pending] = []
         size = messages = 0
+        logs: set[str] = set()  # a request names only one place
         while self._waiting and len(request) < self._request_appends:
             append = self._waiting[0]
             if append.outcome is None:
                 size, messages = size + len(append.members), messages + append.count
-                if self.order.is_held(append.number) or request and (size > REQUEST_BYTES or messages > REQUEST_MESSAGES):
+                if append.witness is not None:
+                    logs.add(append.witness.history.log_id)
+                is_full = size > REQUEST_BYTES or messages > REQUEST_MESSAGES or len(logs) > 1
+                if self.order.is_held(append.number) or request and is_full:
                     break
                 request.append(append)
             self._waiting.popleft()
@@ -194,6 +203,8 @@ class AppendQueue:
         if not request:
             return
         body = b"".join(append.line() for append in request)
+        furthest = max((append.witness for append in request if append.witness), key=lambda one: one.end, default=Witness())
+        headers = {**furthest.place(), "Log-Last-Entry": self._last_entry}
         before = [append.may_be_stored for append in request]
         for append in request:
             append.deadline, append.patience = max(append.deadline, self._succeeded + append.patience), 0
@@ -205,10 +216,10 @@ class AppendQueue:
                 append.may_be_stored = may_be_stored
 
         try:
-            answer = yield from tries.next("v1/appends", deadline, body=body, last_entry=self._last_entry, lines=len(request))
+            answer = yield from tries.next("v1/appends", deadline, body=body, headers=headers, lines=len(request))
         except RefusedError as refusal:
             stored_nothing()
-            if len(request) > 1 and refusal.status in (400, 413):  # one line may be the cause, or a lower limit of the log
+            if len(request) > 1 and refusal.status in (400, 409, 413):  # the cause may be one append, or a lower limit of the log
                 self._request_appends = len(request) // 2
             else:
                 for append in request:
@@ -225,7 +236,7 @@ class AppendQueue:
         for (append, may_have_been_stored), line in zip(request, answer.body["lines"]):
             append.may_be_stored = may_have_been_stored
             try:
-                unfinished = self._read_line(append, line, answer.log_id)
+                unfinished = self._read_line(append, line, answer.history)
             except RefusedError as refusal:
                 self._refuse(append, refusal)
                 continue
@@ -239,13 +250,16 @@ class AppendQueue:
         if failure is not None:
             tries.failed(failure)
 
-    def _read_line(self, append: Pending, line: dict[str, Any], log_id: str) -> Failure | None:
+    def _read_line(self, append: Pending, line: dict[str, Any], history: History) -> Failure | None:
         status = line.get("status", 200 if line.get("satisfied", True) else 202)
         if status == SKIPPED:
             return Failure(f"{status} {line.get('detail')}")
         if status != 200:
             return judge(status, line)
-        self._settle(append, Appended(line["offset"], line.get("count", 1), log_id))
+        stored = Appended(line["offset"], line.get("count", 1), history.origin_of(line["offset"]))
+        if append.witness is not None:
+            append.witness.passed(history, stored.offset + stored.count)
+        self._settle(append, stored)
         if not append.has_own_key:  # the caller's key may give an old offset
             self._nodes.known = (line["offset"], time.monotonic())
         return None

@@ -120,7 +120,7 @@ class AsyncLog:
         by their writer. Such a filter leaves erased entries out.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._items(self._calls.read(streams, selected, start, since, until, Witness(log_id, last_entry)))
+        return self._items(self._calls.read(streams, selected, start, since, until, Witness(log_id, last_entry, start)))
 
     def read_newest(
         self,
@@ -166,7 +166,7 @@ class AsyncLog:
         everything.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        witness = Witness(log_id, last_entry)
+        witness = Witness(log_id, last_entry, start)
         steps = self._calls.follow(streams, selected, start, since, witness, erasures, caught_up, self._is_stopped(stop))
         return self._items(steps, self._is_stopped(stop))
 
@@ -184,6 +184,7 @@ class AsyncLog:
 
         Returns None if there is nothing to append. The read begins at `start`, such as the offset of a snapshot.
         Raises TrimmedError or ErasedError if entries from there on are lost; `accept_erased` leaves erased ones out instead.
+        Raises LogReplacedError if the log ends before `start`.
         """
         call = Decision(self._calls, [stream], {stream: start}, accept_erased, timeout)
         return self._decide(Ticket.draw(), call, call.of_one(decision), timeout)

@@ -14,7 +14,7 @@ from ._nodes import HopelessError, Nodes, Warnings
 from ._steps import Call, Emit, Pause, Steps
 from ._types import Entry, Erased, RefusedError, StreamInfo, TrimmedError, UnavailableError
 from ._values import ToJson, messages_of, text_of
-from ._witness import Witness
+from ._witness import Witness, offset_of
 
 Start: TypeAlias = int | Literal["oldest", "end"]
 WriteConcern: TypeAlias = int | Literal["majority", "all"]
@@ -109,7 +109,7 @@ class Calls:
         key: str | uuid.UUID | None = None,
         since: int | None = None,
         expect: Mapping[str, int | None] | None = None,
-        log_id: str = "",
+        witness: Witness | None = None,
         w: WriteConcern | None = None,
     ) -> Pending:
         """Checks and encodes an append. A `timeout` of the caller also limits the wait in the queue."""
@@ -121,11 +121,13 @@ class Calls:
         messages = {require_stream(stream): messages_of(some, self.to_json) for stream, some in values.items()}
         used = key or str(uuid.uuid4())
         entries = [{"stream": stream, "messages": some} for stream, some in messages.items()]
+        log_id = witness and witness.history.log_id
         options = {"expect": dict(expect) if expect else None, "w": w, "logId": log_id or None}
         given: dict[str, object] = {name: value for name, value in options.items() if value is not None}
         line = text_of({"timeoutMs": APPEND_MS, "key": used, "entries": entries, **given})
         append = Pending(line.encode()[1:], sum(map(len, messages.values())), used, key is not None, since)
         append.deadline, append.patience = self.deadline(timeout), self.timeout if timeout is None else 0
+        append.witness = witness
         return append
 
     def messages(self, values: Iterable[object] | None) -> list[str]:
@@ -159,22 +161,27 @@ class Calls:
         """Every read is linearizable, so that no node can answer from behind."""
         given = {name: value for name, value in query.items() if value is not None}
         wait = int(str(given.get("waitMs", 0))) / 1000
+        if witness.history.log_id == (known := self.nodes.log.history).log_id:  # a resumed read lacks the forks
+            witness.history = known
         answer = yield from self.nodes.call(
             path_of(streams) + urlencode({"level": "linearizable", "limit": PAGE_ENTRIES, **given}, doseq=True),
             (self.deadline() if deadline is None else deadline) + wait,
-            log_id=witness.log_id,
-            last_entry=witness.last_entry,
+            headers={**witness.place(), "Log-Last-Entry": witness.last_entry},
             wait=wait,
             is_stopped=is_stopped,
         )
-        witness.passed(answer.log_id, answer.last_entry)
+        origin_of = answer.history.origin_of
         entries = [
             Entry(
-                answer.log_id, e["offset"], e["timestamp"], e.get("stream", ""), e.get("by", ""), "erased" in e, e["message"],
-                erasure="erasure" in e, epoch=e.get("epoch", 0),
+                origin_of(e["offset"]), e["offset"], e["timestamp"], e.get("stream", ""), e.get("by", ""), "erased" in e,
+                e["message"], erasure="erasure" in e, epoch=e.get("epoch", 0),
             )
             for e in answer.body.pop("entries")
         ]
+        end, last_entry = min(answer.body["next"], answer.body["committed"]), answer.last_entry
+        if entries and offset_of(last_entry) >= end:  # the reader does not depend on the entries behind a full page
+            last_entry = entries[-1].position
+        witness.passed(answer.history, end, last_entry)
         return Page(entries, answer.body["next"], answer.body)
 
     def read(
@@ -214,7 +221,7 @@ class Calls:
                 raise TrimmedError(f"The entries before offset {page.body['start']} are trimmed", page.body["start"])
             if not page.body["more"]:
                 return
-            start = page.next
+            start, witness.end = page.next, page.next + 1
 
     def follow(
         self,
@@ -234,6 +241,7 @@ class Calls:
         warnings = Warnings(f"The follower of {streams or 'the log'}")
         while True:
             yield Emit(page.entries)
+            end = min(end, page.body["committed"])  # a restored log may be shorter
             if caught_up is not None and page.next >= end:
                 yield Call(caught_up, page.next)
             query: Query = {**shown, "from": page.next, "waitMs": POLL_MS}

@@ -171,17 +171,26 @@ class Consumer:
                     yield from (self._retry() if is_retrying(self._position) else self._work())
         except ConflictError:
             pass
-        except LogReplacedError:
-            LOGGER.warning("Consumer %s starts over at the position in the new log: the log was restored or replaced", self._name)
+        except LogReplacedError as replaced:
+            self._warn_of_loss(replaced.lost_from)
             self._witness, self._stored, self._position, self._unstored = Witness(), {}, {}, (0, range(0))
         except HopelessError:
             raise
         except (UnavailableError, OutcomeUnknownError, RefusedError) as error:
             # A token may be renewed late.
-            if isinstance(error, RefusedError) and not (error.status == 401 and self._witness.log_id):
+            if isinstance(error, RefusedError) and not (error.status == 401 and self._witness.history.log_id):
                 raise
             self._warnings.failing(error)
             yield Pause(1)
+
+    def _warn_of_loss(self, fork: int | None) -> None:
+        """The loss of later entries, such as its own positions, is no news to the handler."""
+        passed = self._position.get("next", 0)
+        if fork is None:
+            LOGGER.warning("Consumer %s starts over at the position in the new log: the log was restored or replaced", self._name)
+        elif fork < passed:
+            lost = f"the entries from offset {fork} to before {passed} are lost"
+            LOGGER.warning("Consumer %s starts over at the position in the restored log: %s", self._name, lost)
 
     # --- positions
 
@@ -258,7 +267,7 @@ class Consumer:
         values = {self._failed: [record], self._own: [text_of(position)]} if record else {self._own: [text_of(position)]}
         sent = time.monotonic()
         key = secrets.token_urlsafe(KEY_BYTES)
-        append = self._calls.pending(values, seconds, key=key, expect={self._own: self._expected}, log_id=self._witness.log_id)
+        append = self._calls.pending(values, seconds, key=key, expect={self._own: self._expected}, witness=self._witness)
         yield from self._send(_Update(append, position, sent, grace), is_last="owner" not in position)
 
     def _send(self, update: _Update, is_last: bool) -> Steps[None]:
@@ -423,7 +432,8 @@ class Consumer:
             return (yield from self._reread(named["stream"], named["offset"]))
         except TrimmedError:
             if isinstance(named.get("message"), str):
-                return Entry(record.log_id, named["offset"], record.timestamp, named["stream"], "", False, named["message"])
+                origin = self._witness.history.origin_of(named["offset"])
+                return Entry(origin, named["offset"], record.timestamp, named["stream"], "", False, named["message"])
             self._position["lostBelow"] = max(self._position.get("lostBelow", 0), record.offset + 1)
             return None
 

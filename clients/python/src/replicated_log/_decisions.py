@@ -7,7 +7,7 @@ from typing import Any
 
 from ._calls import Calls, require_stream
 from ._steps import Call, Enqueue, Pause, Steps
-from ._types import Appended, ConflictError, Entry, ErasedError
+from ._types import Appended, ConflictError, Entry, ErasedError, LogReplacedError
 from ._witness import Witness
 
 
@@ -51,7 +51,7 @@ class Decision:
                 return None
             expect, left = dict.fromkeys(self._entries, end), self.deadline - time.monotonic()
             try:
-                stored: Appended = yield Enqueue(self._calls.pending(messages, left, expect=expect, log_id=self._witness.log_id))
+                stored: Appended = yield Enqueue(self._calls.pending(messages, left, expect=expect, witness=self._witness))
                 return stored
             except ConflictError:
                 conflicts += 1
@@ -68,7 +68,15 @@ class Decision:
                 if page.body.get("erased") and not self._accept_erased:
                     why = f"{stream} has erased entries, so its state is unknown; `accept_erased` decides without them"
                     raise ErasedError(why, type="erased")
-                end = page.body["committed"] if end is None else end
+                end = self._depend_on(page.body["committed"]) if end is None else end
                 entries.extend(entry for entry in page.entries if entry.offset < end)
                 self._next[stream] = max(self._next[stream], min(page.next, end))
         return end or 0
+
+    def _depend_on(self, end: int) -> int:
+        """A snapshot from beyond the end of the log has events that the log has lost."""
+        if (start := max(self._next.values())) > end:
+            why = f"The decision starts at offset {start}, but the log ends at {end}: it was restored or replaced"
+            raise LogReplacedError(f"{why}; discard the snapshot", 409, "log-replaced", end, start)
+        self._witness.end = end
+        return end

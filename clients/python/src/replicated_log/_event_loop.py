@@ -16,7 +16,7 @@ from ._appends import NOT_SENT, AppendQueue, Pending
 from ._decision_queue import DecisionQueue
 from ._decisions import Decision
 from ._nodes import LOGGER, Nodes
-from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn
+from ._steps import Call, Emit, Enqueue, Pause, Send, Spawn, Step, Steps, T, Turn
 from ._types import Appended, OutcomeUnknownError, UnavailableError
 
 _NUMBERS = itertools.count()
@@ -45,6 +45,7 @@ class EventLoop:
         self._queue = AppendQueue(nodes)
         self._decisions = DecisionQueue()
         self._sender: asyncio.Task[None] | None = None
+        self._spawned: list[asyncio.Task[None]] = []
         self._has_room = asyncio.Event()
         self._arrived: dict[int, list[tuple[Ticket, Callable[[], object]]]] = {}  # a heap for each caller
         self._lifetime: AsyncGenerator[None, None] | None = None
@@ -68,9 +69,12 @@ class EventLoop:
             except BaseException as error:
                 resume, result = steps.throw, error
 
-    async def _carry_out(self, step: Send | Pause | Turn | Enqueue | Call) -> Any:
+    async def _carry_out(self, step: Send | Spawn | Pause | Turn | Enqueue | Call) -> Any:
         if isinstance(step, Pause):
             return await asyncio.sleep(max(0, step.seconds))
+        if isinstance(step, Spawn):
+            self._spawned = [task for task in self._spawned if not task.done()]
+            return self._spawned.extend(asyncio.ensure_future(self.run(steps)) for steps in step.each)
         if isinstance(step, Turn):
             return await self._turn(step.seconds)
         if isinstance(step, Enqueue):
@@ -228,6 +232,8 @@ class EventLoop:
             if self._queue.size == 0:
                 self._sender.cancel()
             await asyncio.wait([self._sender])
+        if running := [task for task in self._spawned if task.cancel()]:
+            await asyncio.wait(running)
         if self._lifetime is not None:
             await self._lifetime.aclose()
 

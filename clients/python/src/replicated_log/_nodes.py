@@ -17,7 +17,9 @@ from typing import Any
 
 import httpx
 
-from ._steps import Pause, Send, Steps, Stopped, Turn
+from ._history import History
+from ._known_log import KnownLog, Survey
+from ._steps import Pause, Send, Spawn, Steps, Stopped, Turn
 from ._types import ConflictError, LogReplacedError, OutcomeUnknownError, RefusedError, TrimmedError, UnavailableError
 
 LOGGER = logging.getLogger("replicated_log")
@@ -27,6 +29,9 @@ TELL_SECONDS = 1
 SLOWEST_BYTES_PER_SECOND = 100_000
 LONGEST_PAUSE_SECONDS = 1
 
+# Threads and event loops share a survey, and no kind of event wakes them all.
+SURVEY_POLL_SECONDS = 0.005
+
 TIME_OUT = "no answer in time (check the network, and the load of that machine)"
 
 # The fixtures for tests name their log here. It replaces the URLs of each client that was made from the environment.
@@ -34,6 +39,9 @@ FIXTURE_URL = "REPLICATEDLOG_FIXTURE_URL"
 
 # After these statuses, another node or a later try may succeed.
 TEMPORARY = {202, 408, 429, 500, 502, 503, 504, 507}
+
+# The node has another log than the request names, and has done nothing.
+WRONG_LOG = 421
 
 # These refusals hold for each try of an append, also for one that is still under way.
 FINAL_FOR_ALL_TRIES = {400, 412, 413, 422}
@@ -53,7 +61,7 @@ class HopelessError(UnavailableError):
 @dataclass(slots=True)
 class Answer:
     body: dict[str, Any]
-    log_id: str
+    history: History
     last_entry: str
 
 
@@ -62,6 +70,7 @@ class Failure:
     why: str
     may_be_stored: bool = False
     is_hopeless: bool = False
+    is_wrong_log: bool = False
 
 
 class Nodes:
@@ -74,6 +83,7 @@ class Nodes:
         self.follows_fixture = False
         self.is_closed = False
         self.known = (0, float("-inf"))  # an offset that the log had reached, and when
+        self.log = KnownLog()
         self.current = 0
         self._token = token
         self._token_file = token_file
@@ -100,6 +110,28 @@ class Nodes:
         if url in self.urls:
             self.current = self.urls.index(url)
 
+    def survey(self, deadline: float) -> Steps[None]:
+        """Asks all nodes for their logs if that is due, and waits for the survey."""
+        if (survey := self.log.begin_survey(self.urls)) is not None:
+            self.known = (0, float("-inf"))  # it may be of another log
+            yield Spawn([self._ask(url, survey) for url in list(survey.waiting)])
+        while self.log.survey is not None and not self.log.survey.is_over() and time.monotonic() < deadline:
+            yield Pause(SURVEY_POLL_SECONDS)
+
+    def _ask(self, url: str, survey: Survey) -> Steps[None]:
+        result = None
+        with suppress(RefusedError):
+            result = yield from self.send(url, "v1/history", ANSWER_SECONDS, is_survey=True)
+        survey.answered(url, result.history if isinstance(result, Answer) else None)
+
+    def choose(self) -> int:
+        """The node for the next request. Raises if the URLs lead to several logs."""
+        urls, found = self.urls, self.log.judge()
+        first = self.current % len(urls)
+        if chosen := [url for url in urls[first:] + urls[:first] if url in found]:
+            self.prefer(chosen[0])
+        return self.current % len(urls)
+
     def require_open(self) -> None:
         if self.is_closed:
             raise HopelessError("The client is closed")
@@ -110,8 +142,7 @@ class Nodes:
         deadline: float,
         *,
         body: bytes | None = None,
-        log_id: str = "",
-        last_entry: str = "",
+        headers: Mapping[str, str] = {},
         wait: float = 0,
         is_stopped: Callable[[], bool] = bool,
         outlasts_close: bool = False,
@@ -121,6 +152,8 @@ class Nodes:
         may_be_made = False
         while True:
             yield from tries.pause(deadline)
+            if outlasts_close or not self.is_closed:
+                yield from self.survey(deadline)
             if is_stopped():
                 raise Stopped
             is_hopeless = tries.is_hopeless() or self.is_closed and not outlasts_close
@@ -133,7 +166,7 @@ class Nodes:
             if end_turn is None:
                 raise UnavailableError(f"The client has too many reads at once; {tries.why()}")
             try:
-                result = yield from tries.next(path, deadline, body=body, log_id=log_id, last_entry=last_entry, wait=wait)
+                result = yield from tries.next(path, deadline, body=body, headers=headers, wait=wait)
             except RefusedError as refusal:
                 if may_be_made and refusal.status not in FINAL_FOR_ALL_TRIES:
                     raise OutcomeUnknownError(f"The change may be made, and its repeat is refused. {refusal}") from None
@@ -163,7 +196,14 @@ class Nodes:
         return True
 
     def send(
-        self, url: str, path: str, limit: float, body: bytes | None = None, log_id: str = "", lines: int = 0, last_entry: str = ""
+        self,
+        url: str,
+        path: str,
+        limit: float,
+        body: bytes | None = None,
+        headers: Mapping[str, str] = {},
+        lines: int = 0,
+        is_survey: bool = False,
     ) -> Steps[Answer | Failure]:
         """One try. `limit` is the longest silence. A body of `lines` appends is answered by as many lines."""
         try:
@@ -172,7 +212,8 @@ class Nodes:
             return Failure(f"cannot use the token{'' if self._token_file is None else ' file'}: {error}")
         kind = "" if body is None else "application/x-ndjson" if lines else "application/json"
         bearer = token and f"Bearer {token}"
-        headers = {"Authorization": bearer, "Log-Id": log_id, "Log-Last-Entry": last_entry, "Content-Type": kind}
+        known = "" if is_survey else self.log.history.log_id
+        headers = {"Authorization": bearer, "Log-Known": known, "Content-Type": kind, **headers}
         request = httpx.Request(
             "GET" if body is None else "POST",
             f"{url}/api/{path}",
@@ -186,7 +227,10 @@ class Nodes:
             return _no_answer(error)
         if response.status_code == 401 and self._has_other_token(token):
             return Failure("the token was renewed meanwhile")
-        return _read(url, response, lines)
+        history = History.parse(response.headers.get("Log-Id", ""), response.headers.get("Log-Forks", ""))
+        if not is_survey:
+            self.log.note(url, history)
+        return _read(url, response, history, lines)
 
     def _has_other_token(self, token: str) -> bool:
         """A function may make a new token at each call, so it gets no further try."""
@@ -212,18 +256,17 @@ class Tries:
         deadline: float,
         *,
         body: bytes | None = None,
-        log_id: str = "",
-        last_entry: str = "",
+        headers: Mapping[str, str] = {},
         wait: float = 0,
         lines: int = 0,
     ) -> Steps[Answer | Failure]:
         urls = self._nodes.urls
-        self._node = self._nodes.current % len(urls)
+        self._node = self._nodes.choose()
         limit = min(deadline - time.monotonic(), wait + ANSWER_SECONDS + len(body or b"") / SLOWEST_BYTES_PER_SECOND)
-        result = yield from self._nodes.send(urls[self._node], path, limit, body, log_id, lines, last_entry)
+        result = yield from self._nodes.send(urls[self._node], path, limit, body, headers, lines)
         if isinstance(result, Failure):
             # A last, short try would hide the cause.
-            self.failed(result if limit >= 1 else self._failures.get(urls[self._node], result))
+            self.failed(result if limit >= 1 or result.is_wrong_log else self._failures.get(urls[self._node], result))
         return result
 
     def failed(self, failure: Failure) -> None:
@@ -231,7 +274,11 @@ class Tries:
         self._failures[urls[self._node % len(urls)]] = failure
         self._nodes.current = (self._node + 1) % len(urls)
         self._count += 1
-        if self._count % len(urls) == 0:
+        has_tried_all = self._count % len(urls) == 0
+        # A client that has started before its nodes has learnt nothing from its first survey.
+        if failure.is_wrong_log or has_tried_all and len(urls) > 1 and not self._nodes.log.history.log_id:
+            self._nodes.log.doubt()
+        if has_tried_all:
             longest = backoff(0.05, LONGEST_PAUSE_SECONDS, self._count // len(urls))
             self._due = time.monotonic() + random.uniform(longest / 2, longest)
 
@@ -274,7 +321,7 @@ def _url(text: str) -> str:
     return url
 
 
-def _read(url: str, response: httpx.Response, lines: int) -> Answer | Failure:
+def _read(url: str, response: httpx.Response, history: History, lines: int) -> Answer | Failure:
     status = response.status_code
     is_list = status == 200 and lines > 0
     try:
@@ -290,7 +337,7 @@ def _read(url: str, response: httpx.Response, lines: int) -> Answer | Failure:
     outcomes = [line for line in body.get("lines", ()) if isinstance(line, dict) and ("offset" in line or "status" in line)]
     if not body or len(outcomes) != lines:
         return Failure("its answer is not that of a node", True)
-    return Answer(body, response.headers.get("Log-Id", ""), response.headers.get("Log-Last-Entry", ""))
+    return Answer(body, history, response.headers.get("Log-Last-Entry", ""))
 
 
 def judge(status: int, body: Mapping[str, Any], reason: str = "") -> Failure:
@@ -301,9 +348,13 @@ def judge(status: int, body: Mapping[str, Any], reason: str = "") -> Failure:
         return Failure("it is stored, but not on enough nodes yet", True)
     if status in TEMPORARY:
         return Failure(why, body.get("appended") != "no")
+    if status == WRONG_LOG:
+        return Failure(why, is_wrong_log=True)
+    if problem == "log-replaced":
+        raise LogReplacedError(why, status, problem, body.get("lostFrom"), body.get("lostBefore"))
     if problem == "trimmed":
         raise TrimmedError(why, body.get("start", 0))
-    raise {"end-moved": ConflictError, "log-replaced": LogReplacedError}.get(problem, RefusedError)(why, status, problem)
+    raise (ConflictError if problem == "end-moved" else RefusedError)(why, status, problem)
 
 
 def _no_answer(error: BaseException) -> Failure:

@@ -18,6 +18,13 @@ class Send:
 
 
 @dataclass(slots=True)
+class Spawn:
+    """Starts other steps, which run side by side. Nobody waits for them, and the program may end before them."""
+
+    each: "list[Steps[None]]"
+
+
+@dataclass(slots=True)
 class Pause:
     seconds: float
 
@@ -58,7 +65,7 @@ class Stopped(Exception):
 
 
 T = TypeVar("T")
-Step: TypeAlias = Send | Pause | Turn | Enqueue | Emit | Call
+Step: TypeAlias = Send | Spawn | Pause | Turn | Enqueue | Emit | Call
 Steps: TypeAlias = Generator[Step, Any, T]
 
 

@@ -15,7 +15,7 @@ from ._decision_queue import DecisionQueue
 from ._decisions import Decision
 from ._lease_thread import LeaseThread
 from ._nodes import Nodes
-from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn, WrongFunctionError
+from ._steps import Call, Emit, Enqueue, Pause, Send, Spawn, Step, Steps, T, Turn, WrongFunctionError
 from ._types import Appended
 
 
@@ -63,14 +63,23 @@ class Threads:
             except BaseException as error:
                 resume, result = steps.throw, error
 
-    def _carry_out(self, step: Send | Pause | Turn | Enqueue | Call) -> Any:
+    def _carry_out(self, step: Send | Spawn | Pause | Turn | Enqueue | Call) -> Any:
         if isinstance(step, Pause):
             return time.sleep(max(0, step.seconds))
+        if isinstance(step, Spawn):
+            return self._spawn(step.each)
         if isinstance(step, Turn):
             return self._turns.release if self._turns.acquire(timeout=max(0, step.seconds)) else None
         if isinstance(step, Enqueue):
             return self.append(step.append)
         return _finished(step.function(step.argument)) if isinstance(step, Call) else self._send(step.request)
+
+    def _spawn(self, each: list[Steps[None]]) -> None:
+        for steps in each:
+            try:
+                threading.Thread(target=self.run, args=(steps,), name="replicated-log-survey", daemon=True).start()
+            except RuntimeError:  # Python may refuse a thread to a function of `atexit`
+                self.run(steps)
 
     def append(self, append: Pending) -> Appended:
         thread = threading.get_ident()
@@ -124,7 +133,7 @@ class Threads:
                 self._is_sending = False
                 self._changed.notify_all()
 
-    def _carry_out_unlocked(self, step: Send | Pause) -> Any:
+    def _carry_out_unlocked(self, step: Send | Spawn | Pause) -> Any:
         try:
             self._changed.release()
             return self._carry_out(step)

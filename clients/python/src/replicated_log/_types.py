@@ -26,7 +26,17 @@ class ConflictError(RefusedError):
 
 
 class LogReplacedError(RefusedError):
-    """The log was restored, reverted or replaced, so earlier offsets may mean other entries."""
+    """The log was restored, reverted or replaced, and lacks entries that the call depends on.
+
+    Those are the ones from `lost_from` to before `lost_before`. Both are None if any offset may mean another entry.
+    """
+
+    def __init__(
+        self, message: str, status: int = 0, type: str = "", lost_from: int | None = None, lost_before: int | None = None
+    ) -> None:
+        super().__init__(message, status, type)
+        self.lost_from = lost_from
+        self.lost_before = lost_before
 
 
 class TrimmedError(RefusedError):
@@ -91,6 +101,7 @@ class StreamInfo:
 class Entry:
     """An entry of the log. `timestamp` is in milliseconds since 1970; `stream` and `by` may be empty.
 
+    `log_id` names the log in which it was first appended, also after a restore.
     The `data` of an `erasure` is {"streams": name or prefix, "before": offset}, or {"offset": offset}.
     """
 
@@ -131,7 +142,7 @@ class Entry:
 
     @property
     def id(self) -> str:
-        """The same for each delivery of this entry, and for no other entry."""
+        """The same for each delivery of this entry, also after a restore, and for no other entry."""
         return f"{self.log_id}:{self.offset}"
 
 
