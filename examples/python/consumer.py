@@ -20,6 +20,8 @@ def consume(name: str, streams: str, handle: Callable[[dict[str, Any]], None]) -
         except Refused as refusal:
             if refusal.status not in (409, 410, 412):  # a restore, a revert, a trim or a rewind: read the position again
                 raise
+            if refusal.status == 409:
+                print(refusal, file=sys.stderr)  # names the lost entries
 
 
 def run(own: str, streams: str, handle: Callable[[dict[str, Any]], None]) -> None:

@@ -34,11 +34,18 @@ def reach(seen: dict[str, str]) -> int:
     return int(seen.get("Log-Last-Entry", "-1").partition("@")[0])
 
 
+def place(answer: http.client.HTTPResponse) -> dict[str, str]:
+    seen = {name: answer.headers[name] for name in ("Log-Id", "Log-Last-Entry") if name in answer.headers}
+    if reach(seen) >= 0:
+        seen["Log-Place"] = f"{answer.headers.get('Log-Forks', '')},{reach(seen) + 1}/{seen['Log-Id']}".lstrip(",")
+    return seen
+
+
 def call(path: str, body: object = None, seen: dict[str, str] | None = None) -> tuple[Any, dict[str, str]]:
     """Reads, or appends a body. Tries node after node until one answers.
 
-    Returns the answer, and the headers to pass as `seen` with a call that depends on it. A restored or reverted log has other
-    entries at the same offsets, and refuses those headers.
+    Returns the answer, and the headers to pass as `seen` with a call that depends on it. A restored or reverted log refuses
+    those headers if it lacks entries that were seen.
     """
     headers = {"Content-Type": "application/json", **(seen or {})}
     if body is not None:
@@ -53,10 +60,9 @@ def call(path: str, body: object = None, seen: dict[str, str] | None = None) -> 
         try:
             with urllib.request.urlopen(request, timeout=15, context=TLS) as answer:
                 if answer.status == 200:
-                    named = {name: answer.headers[name] for name in ("Log-Id", "Log-Last-Entry") if name in answer.headers}
-                    return json.load(answer), max(named, seen or {}, key=reach)  # this node may lag behind
+                    return json.load(answer), max(place(answer), seen or {}, key=reach)  # this node may lag behind
         except urllib.error.HTTPError as error:
-            if error.code < 500 and error.code not in (404, 408, 429):  # a starting node answers 404
+            if error.code < 500 and error.code not in (404, 408, 421, 429):  # 404: a starting node; 421: an older log
                 raise Refused(error.code, error.read().decode()) from None
             failure = error
         except (OSError, http.client.HTTPException) as error:

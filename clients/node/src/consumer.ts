@@ -176,8 +176,8 @@ export class Consumer {
   /** The loss of later entries, such as its own positions, is no news to the handler. */
   #warnOfLoss(fork: number | undefined): void {
     const passed = this.#stored ? this.#position.next : 0;
-    if (fork === undefined) this.#warnings.say('starts over at the position in the new log: the log was restored or replaced');
-    else if (fork < passed) this.#warnings.say(`starts over at the position in the restored log: the entries from offset ${fork} to before ${passed} are lost`);
+    if (fork === undefined) this.#warnings.say('starts over at the position in the log: the log was rolled back or replaced');
+    else if (fork < passed) this.#warnings.say(`starts over at its position in the log, which has lost the entries from offset ${fork} to before ${passed}`);
   }
 
   // --- positions

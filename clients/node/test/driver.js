@@ -3,6 +3,15 @@
 import { createInterface } from 'node:readline';
 import { HandlerUnavailableError, Log, OutcomeUnknownError, RefusedError, UnavailableError } from 'replicated-log';
 
+const losses = [];
+let mark;
+
+function warn(line) {
+  const loss = /lost the entries from offset (\d+) to before (\d+)|replaced/.exec(line);
+  if (loss) losses.push(loss[1] ? `lost ${loss[1]}-${loss[2]}` : 'replaced');
+  console.warn(line);
+}
+
 async function messages(entries, most) {
   const found = [];
   for await (const entry of entries) {
@@ -11,17 +20,17 @@ async function messages(entries, most) {
   return found.join(' ');
 }
 
-async function consume(log, streams, count, { attempts, pause_after: pauseAfter, position_period: period, start }) {
+async function consume(log, streams, count, { attempts, pause_after: pauseAfter, position_period: period, start, show }) {
   const seen = [];
   const stop = new AbortController();
-  const handle = async ({ message, generation, attempt }) => {
-    seen.push(message + (generation < 0 ? '@retry' : generation ? `@${generation}` : '') + (attempt > 1 ? `/${attempt}` : ''));
+  const handle = async ({ id, message, generation, attempt }) => {
+    seen.push((show ? id : message) + (generation < 0 ? '@retry' : generation ? `@${generation}` : '') + (attempt > 1 ? `/${attempt}` : ''));
     if (seen.length === count) stop.abort();
     if (message === 'bad') throw new Error('no such product');
     if (seen.length < { away: 3, slow: 5 }[message]) throw new HandlerUnavailableError('no database');
   };
   await log.consume('c', streams, handle, { attempts: attempts && Number(attempts), pauseAfter: pauseAfter && Number(pauseAfter), positionPeriodMs: period && 1_000 * period, start, signal: stop.signal });
-  return seen.join(' ');
+  return [...seen, ...losses.splice(0)].join(' ');
 }
 
 const selected = ({ path, value, contains, case: anyCase }) => ({ where: path && { [path]: value }, contains, ignoreCase: !!anyCase });
@@ -43,7 +52,7 @@ const calls = {
   )).then((outcomes) => outcomes.join(' ')),
   'append-in-turn': async (log, stream, values) => {
     const outcomes = [];
-    for (const value of values) outcomes.push(await begin(log, stream, value).catch(outcome));
+    for (const value of values.filter((word) => !word.includes('='))) outcomes.push(await begin(log, stream, value).catch(outcome));
     return outcomes.join(' ');
   },
   'append-all': (log, stream, [value, other, second]) => log.appendAll({ [stream]: [value], [other]: [second] }).then(ok),
@@ -66,22 +75,32 @@ const calls = {
     return `${entries.split(' ').length} entries below ${stop.signal.reason}`;
   },
   read: (log, stream, _, options) => messages(log.read(stream, { logId: options.log, ...selected(options) })),
+  ids: async (log, stream) => (await Array.fromAsync(log.read(stream), ({ id }) => id)).join(' '),
+  mark: async (log, stream, [message]) => {
+    const { offset, logId, position } = (await Array.fromAsync(log.read(stream))).find((entry) => entry.message === message);
+    mark = { start: offset + 1, logId, lastEntry: position };
+    return ok();
+  },
+  resume: (log, stream) => messages(log.read(stream, mark)),
   newest: (log, stream, [limit], options) => messages(log.readNewest(stream, { limit: Number(limit), start: options.trimmed && 'oldest', ...selected(options) })),
   follow: (log, stream, [count], options) => messages(log.follow(stream, selected(options)), Number(count)),
   consume: (log, stream, [count], options) => consume(log, stream, Number(count), options),
 };
 
 function outcome(error) {
+  if (error.lostFrom !== undefined) return `refused ${error.type} ${error.lostFrom}-${error.lostBefore}`;
+  if (error.type === 'several-logs') return `refused ${error.type} ${error.message}`;
   if (error instanceof RefusedError) return `refused ${error.type}`;
   if (error instanceof OutcomeUnknownError) return 'unknown';
-  if (error instanceof UnavailableError) return 'unavailable';
+  if (error instanceof UnavailableError) return error.message.includes('This is log') ? 'unavailable wrong-log' : 'unavailable';
   if (error instanceof TypeError) return 'invalid';
   throw error;
 }
 
 for await (const line of createInterface(process.stdin)) {
   const [url, name, stream, ...words] = line.split(' ');
-  const log = new Log(url, { timeoutMs: name === 'append-in-turn' ? 30_000 : 8_000 });
-  console.log(await calls[name](log, stream, words, Object.fromEntries(words.map((word) => word.split('=')))).catch(outcome));
+  const options = Object.fromEntries(words.map((word) => word.split('=')));
+  const log = new Log(url, { timeoutMs: 1_000 * (options.timeout ?? (name === 'append-in-turn' ? 30 : 8)), warn });
+  console.log(await calls[name](log, stream, words, options).catch(outcome));
   await log.close();
 }

@@ -478,3 +478,67 @@ test('erasing a prefix is a call of its own', async () => {
   await assert.rejects(log.erase('customer-*'), /call erasePrefix/);
   await assert.rejects(log.erasePrefix(''), /not empty/);
 });
+
+/** Plays a node of a log with an empty stream that ends at 10, or has lost that end. Its history waits for `opened`. */
+async function nodeOf(context, logId, settings = {}) {
+  const node = { forks: '', historyStatus: 200, paths: [], appends: [], ...settings };
+  node.url = await stranger(context, async (request, response) => {
+    const answer = (status, lines) => response.writeHead(status, { 'Log-Id': logId, 'Log-Forks': node.forks }).end(lines.map((line) => JSON.stringify(line)).join('\n'));
+    node.paths.push(request.url);
+    if (request.url.endsWith('history')) return Promise.resolve(node.opened).then(() => answer(node.historyStatus, [{}]));
+    if (request.method === 'GET') return answer(200, [{ entries: [], next: 10, committed: 10 }]);
+    const lines = (await Array.fromAsync(request)).join('').trim().split('\n');
+    const place = request.headers['log-place'];
+    node.appends.push({ count: lines.length, place });
+    return node.isShort && place ? answer(409, [{ type: 'log-replaced', lostFrom: 7, lostBefore: 10 }]) : answer(200, lines.map(() => ({ offset: 10 })));
+  });
+  return node;
+}
+
+test('a silent node delays the first call briefly, and its late answer counts', async (context) => {
+  const { promise: opened, resolve: open } = Promise.withResolvers();
+  const client = new Log([(await nodeOf(context, 'A')).url, (await nodeOf(context, 'B', { forks: '10/A', opened })).url]);
+  const begun = performance.now();
+
+  assert.equal((await client.append('a', 1)).logId, 'A');
+  assert.ok(performance.now() - begun > 490 && performance.now() - begun < 2_000);
+  open();
+  while ((await client.append('a', 2)).logId !== 'B') assert.ok(performance.now() - begun < 10_000);
+});
+
+test('a silent node does not keep the process from ending', async (context) => {
+  const urls = [(await nodeOf(context, 'A')).url, (await nodeOf(context, 'A', { opened: new Promise(() => {}) })).url];
+  const program = `import { Log } from 'replicated-log'; await new Log('${urls}').append('a', 1); const done = Date.now();
+    process.on('exit', () => (process.exitCode = Date.now() - done < 2000 ? 0 : 3));`;
+
+  assert.deepEqual(await once(spawn(process.execPath, ['--input-type=module', '-e', program]), 'exit'), [0, null]);
+});
+
+test('calls at once share a survey, and the next call asks again', async (context) => {
+  const [one, other] = [await nodeOf(context, 'A'), await nodeOf(context, 'B')];
+  const client = new Log([one.url, other.url]);
+
+  await Promise.all(['a', 'b', 'c'].map((stream) => assert.rejects(data(client.read(stream)), { type: 'several-logs' })));
+  assert.deepEqual([one.paths, other.paths], [['/api/v1/history'], ['/api/v1/history']]);
+  other.historyStatus = 503;
+  assert.equal((await client.append('a', 1)).logId, 'A');
+});
+
+test('nodes without a history are asked once', async (context) => {
+  const nodes = [await nodeOf(context, 'A', { historyStatus: 404 }), await nodeOf(context, 'A', { historyStatus: 404 })];
+  const client = new Log(nodes.map(({ url }) => url));
+  await client.append('a', 1);
+  await client.append('a', 2);
+
+  assert.equal(nodes.flatMap(({ paths }) => paths).filter((path) => path.endsWith('history')).length, 2);
+});
+
+test('a lost place fails only its own append in a shared request', async (context) => {
+  const node = await nodeOf(context, 'B', { forks: '5/A', isShort: true });
+  const client = new Log(node.url);
+  const beside = [];
+
+  await assert.rejects(client.decide('a', () => beside.push(client.append('b', 1), client.append('b', 2)) && ['decided']), { lostFrom: 7, lostBefore: 10 });
+  assert.equal((await Promise.all(beside)).length, 2);
+  assert.ok(node.appends.some(({ count, place }) => count > 1 && place === '5/A,10/B'));
+});

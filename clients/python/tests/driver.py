@@ -5,16 +5,29 @@ With the argument "async", every call goes through AsyncLog.
 
 import asyncio
 import inspect
+import logging
+import re
 import sys
 import threading
 
 import replicated_log as client
 
 IS_ASYNC = sys.argv[1:] == ["async"]
+MARK, LOSSES = {}, []
+
+
+def note_loss(line):
+    if loss := re.search(r"lost the entries from offset (\d+) to before (\d+)|replaced", line.getMessage()):
+        LOSSES.append(f"lost {loss[1]}-{loss[2]}" if loss[1] else "replaced")
+    return True
 
 
 async def done(result):
     return await result if inspect.isawaitable(result) else result
+
+
+async def listed(items):
+    return [item async for item in items] if IS_ASYNC else list(items)
 
 
 async def messages(entries, most=None):
@@ -29,7 +42,8 @@ async def consume(log, streams, count, options):
 
     def handle(entry):
         generation = "@retry" if entry.generation < 0 else f"@{entry.generation}" if entry.generation else ""
-        seen.append(entry.message + generation + (f"/{entry.attempt}" if entry.attempt > 1 else ""))
+        name = entry.id if "show" in options else entry.message
+        seen.append(name + generation + (f"/{entry.attempt}" if entry.attempt > 1 else ""))
         if len(seen) == count:
             stop.set()
         if entry.message == "bad":
@@ -42,8 +56,9 @@ async def consume(log, streams, count, options):
 
     given = {name: int(options[name]) for name in ("attempts", "pause_after", "position_period") if name in options}
     given |= {"start": options["start"]} if "start" in options else {}
+    LOSSES.clear()
     await done(log.consume("c", streams, handle_async if IS_ASYNC else handle, stop=stop, **given))
-    return " ".join(seen)
+    return " ".join(seen + LOSSES)
 
 
 async def outcomes(log, stream, values):
@@ -85,7 +100,7 @@ async def call(log, name, stream, words, options):
     elif name == "append-each":
         return " ".join(await outcomes(log, stream, words))
     elif name == "append-in-turn":
-        return " ".join([await outcome(call(log, "append", stream, [word], {})) for word in words])
+        return " ".join([await outcome(call(log, "append", stream, [word], {})) for word in words if "=" not in word])
     elif name == "append-all":
         await done(log.append_all({stream: [words[0]], words[1]: [words[2]]}))
     elif name == "decide":
@@ -99,8 +114,14 @@ async def call(log, name, stream, words, options):
     elif name == "erase-prefix":
         await done(log.erase_prefix(stream, "a test"))
     elif name == "streams":
-        found = [one async for one in log.streams(stream)] if IS_ASYNC else log.streams(stream)
-        return " ".join(one.name for one in found)
+        return " ".join(one.name for one in await listed(log.streams(stream)))
+    elif name == "ids":
+        return " ".join(entry.id for entry in await listed(log.read(stream)))
+    elif name == "mark":
+        [entry] = [entry for entry in await listed(log.read(stream)) if entry.message == words[0]]
+        MARK.update(start=entry.offset + 1, log_id=entry.log_id, last_entry=entry.position)
+    elif name == "resume":
+        return await messages(log.read(stream, **MARK))
     elif name == "view":
         return await view(log, stream)
     elif name == "read":
@@ -119,22 +140,27 @@ async def outcome(result):
     try:
         return await result
     except client.RefusedError as error:
-        return f"refused {error.type}"
+        if isinstance(error, client.LogReplacedError) and error.lost_from is not None:
+            return f"refused {error.type} {error.lost_from}-{error.lost_before}"
+        return f"refused {error.type} {error}" if error.type == "several-logs" else f"refused {error.type}"
     except client.OutcomeUnknownError:
         return "unknown"
-    except client.UnavailableError:
-        return "unavailable"
+    except client.UnavailableError as error:
+        return "unavailable wrong-log" if "This is log" in str(error) else "unavailable"
     except ValueError:
         return "invalid"
 
 
 async def run(url, name, stream, *words):
-    log = (client.AsyncLog if IS_ASYNC else client.Log)(url, timeout=30 if name == "append-in-turn" else 8)
+    options = dict(word.split("=") for word in words if "=" in word)
+    timeout = int(options.get("timeout", 30 if name == "append-in-turn" else 8))
+    log = (client.AsyncLog if IS_ASYNC else client.Log)(url, timeout=timeout)
     try:
-        return await outcome(call(log, name, stream, words, dict(word.split("=") for word in words if "=" in word)))
+        return await outcome(call(log, name, stream, words, options))
     finally:
         await done(log.close())
 
 
+logging.getLogger("replicated_log").addFilter(note_loss)
 for line in sys.stdin:
     print(asyncio.run(run(*line.split())), flush=True)

@@ -187,10 +187,10 @@ class Consumer:
         """The loss of later entries, such as its own positions, is no news to the handler."""
         passed = self._position.get("next", 0)
         if fork is None:
-            LOGGER.warning("Consumer %s starts over at the position in the new log: the log was restored or replaced", self._name)
+            LOGGER.warning("Consumer %s starts over at the position in the log: the log was rolled back or replaced", self._name)
         elif fork < passed:
-            lost = f"the entries from offset {fork} to before {passed} are lost"
-            LOGGER.warning("Consumer %s starts over at the position in the restored log: %s", self._name, lost)
+            lost = f"the entries from offset {fork} to before {passed}"
+            LOGGER.warning("Consumer %s starts over at its position in the log, which has lost %s", self._name, lost)
 
     # --- positions
 

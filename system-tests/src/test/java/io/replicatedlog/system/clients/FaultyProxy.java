@@ -39,7 +39,6 @@ final class FaultyProxy implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Queue<String> reads = new ConcurrentLinkedQueue<>();
     private final Queue<Long> sinces = new ConcurrentLinkedQueue<>();
-    private final String node;
     private final Consumer<String> meddle;
     private final int port;
     private final ConflictPauses pauses = new ConflictPauses();
@@ -47,6 +46,7 @@ final class FaultyProxy implements AutoCloseable {
     /** The time of the answer to an overtaken append, until the next request; otherwise 0. */
     private final AtomicLong overtakenNanos = new AtomicLong();
 
+    private volatile String node;
     private volatile HttpServer server;
     private volatile boolean isDead;
 
@@ -77,6 +77,17 @@ final class FaultyProxy implements AutoCloseable {
 
     String url() {
         return "http://127.0.0.1:" + port;
+    }
+
+    /** Passes the requests on to another node, from the present one on. */
+    void leadTo(String other) {
+        node = other;
+    }
+
+    /** Ends the open connections. */
+    void restart() throws IOException {
+        server.stop(0);
+        listen(port);
     }
 
     ConflictPauses pauses() {
@@ -115,6 +126,10 @@ final class FaultyProxy implements AutoCloseable {
                 .results()
                 .forEach(field -> sinces.add(Long.valueOf(field.group(1))));
         String fault = nextFault(request);
+        if (fault != null && fault.startsWith("to-")) {
+            meddle.accept(fault);
+            request = copy(exchange, body);
+        }
         switch (String.valueOf(fault)) {
             case "drop" -> throw new IOException("dropped");
             case "lose" -> {
@@ -153,7 +168,7 @@ final class FaultyProxy implements AutoCloseable {
     }
 
     private String nextFault(HttpRequest request) {
-        if (request.uri().getPath().contains("/cluster")) {
+        if (request.uri().getPath().matches(".*/(cluster|history)")) {
             return "pass";
         }
         if ("POST".equals(request.method())) {

@@ -11,10 +11,12 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.NewestPage;
 import io.replicatedlog.client.OutcomeUnknownException;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.StreamInfo;
+import io.replicatedlog.client.UnavailableException;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import io.replicatedlog.client.consumer.LogConsumer;
@@ -25,9 +27,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -36,6 +44,10 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
 
     private static final String OK = "ok";
     private static final int PAGE = 1_000;
+    private static final Pattern LOSS =
+            Pattern.compile("lost the entries from offset ([0-9]+) to before ([0-9]+)|replaced");
+    private static final Logger CONSUMERS = Logger.getLogger(LogConsumer.class.getName());
+    private static final AtomicReference<String> MARK = new AtomicReference<>();
 
     static String call(String line) {
         List<String> words = List.of(line.split(" "));
@@ -44,8 +56,9 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                 .map(word -> word.split("="))
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> options.put(parts[0], parts[1]));
-        try (LogClient log = LogClient.builder(words.get(0))
-                .timeout(Duration.ofSeconds("append-in-turn".equals(words.get(1)) ? 30 : 8))
+        String usualSeconds = "append-in-turn".equals(words.get(1)) ? "30" : "8";
+        try (LogClient log = LogClient.builder(words.get(0).split(","))
+                .timeout(Duration.ofSeconds(Long.parseLong(options.getOrDefault("timeout", usualSeconds))))
                 .build()) {
             return new JavaDriver(log, words.get(2), words.subList(3, words.size()), options).run(words.get(1));
         } catch (CompletionException e) {
@@ -56,10 +69,19 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
     }
 
     private static String outcome(Throwable failure) {
-        if (failure instanceof RefusedException refused) {
-            return "refused " + refused.type();
-        }
-        return failure instanceof OutcomeUnknownException ? "unknown" : failure.toString();
+        return switch (failure) {
+            case LogReplacedException replaced
+            when replaced.lostFrom().isPresent() ->
+                "refused log-replaced " + replaced.lostFrom().getAsLong() + "-"
+                        + replaced.lostBefore().getAsLong();
+            case RefusedException refused
+            when "several-logs".equals(refused.type()) -> "refused several-logs " + refused.getMessage();
+            case RefusedException refused -> "refused " + refused.type();
+            case OutcomeUnknownException _ -> "unknown";
+            case UnavailableException unavailable ->
+                unavailable.getMessage().contains("This is log") ? "unavailable wrong-log" : "unavailable";
+            default -> failure.toString();
+        };
     }
 
     private String run(String name) {
@@ -72,6 +94,7 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
             case "append-each" -> appendEach(words.stream());
             case "append-in-turn" ->
                 words.stream()
+                        .filter(word -> !word.contains("="))
                         .map(value -> join(begin(value).exceptionally(failure -> outcome(NoAnswer.unwrap(failure)))))
                         .collect(joining(" "));
             case "append-many" ->
@@ -87,11 +110,39 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                         .map(StreamInfo::name)
                         .collect(joining(" "));
             case "view" -> view();
-            case "read" -> read(feed().withErased());
+            case "read" -> texts(read(new Bookmark(options.getOrDefault("log", ""), 0)));
+            case "ids" ->
+                read(Bookmark.START).stream()
+                        .map(entry -> entry.originLogId() + ":" + entry.offset())
+                        .collect(joining(" "));
+            case "mark" -> {
+                read(Bookmark.START).stream()
+                        .filter(entry -> entry.message().equals(words.get(0)))
+                        .forEach(entry -> MARK.set(entry.bookmark().text()));
+                yield OK;
+            }
+            case "resume" -> texts(read(Bookmark.parse(MARK.get())));
             case "newest" -> newest(feed().withErased(), Integer.parseInt(words.get(0)));
             case "follow" -> follow(Integer.parseInt(words.get(0)));
-            default -> consume(Integer.parseInt(words.get(0)));
+            default -> withLosses(() -> consume(Integer.parseInt(words.get(0))));
         };
+    }
+
+    /** Adds each warning of a consumer about a restore to the result. */
+    private static String withLosses(Supplier<String> call) {
+        Queue<String> losses = new ConcurrentLinkedQueue<>();
+        CONSUMERS.setFilter(line -> {
+            LOSS.matcher(line.getMessage())
+                    .results()
+                    .forEach(loss -> losses.add(
+                            loss.group(1) == null ? " replaced" : " lost " + loss.group(1) + "-" + loss.group(2)));
+            return true;
+        });
+        try {
+            return call.get() + String.join("", losses);
+        } finally {
+            CONSUMERS.setFilter(null);
+        }
     }
 
     private Feed feed() {
@@ -171,15 +222,18 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
         return count + " entries below " + from.offset();
     }
 
-    private String read(Feed feed) {
-        List<String> found = new ArrayList<>();
+    private List<FeedEvent.Entry> read(Bookmark start) {
+        List<FeedEvent.Entry> found = new ArrayList<>();
         FeedPage page = null;
         while (page == null || page.hasMore()) {
-            Bookmark from = page == null ? new Bookmark(options.getOrDefault("log", ""), 0) : page.next();
-            page = join(feed.read(from, PAGE, Level.LINEARIZABLE));
-            page.entries().forEach(entry -> found.add(textOf(entry)));
+            page = join(feed().withErased().read(page == null ? start : page.next(), PAGE, Level.LINEARIZABLE));
+            found.addAll(page.entries());
         }
-        return String.join(" ", found);
+        return found;
+    }
+
+    private static String texts(List<FeedEvent.Entry> entries) {
+        return entries.stream().map(JavaDriver::textOf).collect(joining(" "));
     }
 
     private static String textOf(FeedEvent.Entry entry) {
@@ -223,7 +277,8 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
         consumer.complete(log.consume("c", stream, options.containsKey("start") ? limits.fromEnd() : limits, entry -> {
             String generation =
                     entry.generation() < 0 ? "@retry" : entry.generation() > 0 ? "@" + entry.generation() : "";
-            seen.add(entry.message() + generation + (entry.attempt() > 1 ? "/" + entry.attempt() : ""));
+            String name = options.containsKey("show") ? entry.logId() + ":" + entry.offset() : entry.message();
+            seen.add(name + generation + (entry.attempt() > 1 ? "/" + entry.attempt() : ""));
             if (seen.size() == count) {
                 consumer.join().stop();
             }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,8 +30,16 @@ import org.junit.jupiter.api.Named;
 /** Runs one scenario in the form of {@code clients/scenarios.txt}, on a log that it empties first. */
 final class ScenarioRun {
 
+    private static final String SEVERAL_LOGS = "refused several-logs";
+
     private final LibertyCluster cluster;
     private final UnaryOperator<String> driver;
+    private final ScenarioLogs logs;
+    private FaultyProxy proxy;
+
+    /** The client's URLs beside that of the proxy. */
+    private List<String> otherUrls = List.of();
+
     private String formerLogId;
     private CompletableFuture<Void> beside = CompletableFuture.completedFuture(null);
 
@@ -38,6 +47,7 @@ final class ScenarioRun {
     ScenarioRun(LibertyCluster cluster, UnaryOperator<String> driver) {
         this.cluster = cluster;
         this.driver = driver;
+        logs = new ScenarioLogs(cluster);
     }
 
     /** The steps of each scenario in a file, with its title. */
@@ -50,24 +60,30 @@ final class ScenarioRun {
 
     void run(List<String> steps) throws IOException {
         replaceTheLog();
-        try (LogClient log = LogClient.of(cluster.primary().url());
-                FaultyProxy proxy = new FaultyProxy(cluster.secondary(1).url(), fault -> meddle(log, fault))) {
+        try (logs;
+                LogClient log = LogClient.of(cluster.primary().url());
+                FaultyProxy opened = new FaultyProxy(logs.url("1"), fault -> meddle(log, fault))) {
+            proxy = opened;
             for (String step : steps) {
-                run(step, log, proxy);
+                run(step, log);
             }
             beside.join();
         }
     }
 
-    /** Each of these faults includes an append by another writer. */
+    /** A fault that stays with the cluster includes an append by another writer. */
     private void meddle(LogClient log, String fault) {
+        if (fault.startsWith("to-")) {
+            proxy.leadTo(logs.url(fault.substring("to-".length())));
+            return;
+        }
         if ("replace".equals(fault)) {
             replaceTheLog();
         }
         join(log.stream("a").append("other"));
     }
 
-    private void run(String step, LogClient log, FaultyProxy proxy) throws IOException {
+    private void run(String step, LogClient log) throws IOException {
         List<String> words = expanded(step);
         List<String> rest = words.subList(Math.min(2, words.size()), words.size());
         switch (words.get(0)) {
@@ -106,23 +122,35 @@ final class ScenarioRun {
                                 assertThat(since).isBetween(Long.valueOf(words.get(1)), Long.valueOf(words.get(2))));
             case "linearizable" ->
                 assertThat(proxy.reads()).isNotEmpty().allMatch(query -> query.contains("level=linearizable"));
+            case "restore" -> logs.restore(words.get(1), rest);
+            case "in" -> {
+                try (LogClient other = LogClient.of(logs.url(words.get(1)))) {
+                    run(String.join(" ", rest), other);
+                }
+            }
+            case "use" -> {
+                otherUrls = rest.stream().map(logs::url).toList();
+                proxy.leadTo(logs.url(words.get(1)));
+                proxy.restart();
+            }
             case "admin" -> administer(log, words);
             case "log" ->
                 assertThat(join(log.stream(words.get(1)).readAll()).entries())
                         .map(FeedEvent.Entry::message)
                         .isEqualTo(rest);
-            case "when-active", "when-waiting" -> runBeside(words, log, proxy);
+            case "when-active", "when-waiting", "when-idle" -> runBeside(words, log);
             case "failing" -> checkFailing(log, words.get(1), rest);
             case "failed" ->
                 assertThat(entriesOf(log, words.get(1), "failedEntries"))
                         .map(entry -> messageOf(log, entry))
                         .isEqualTo(rest);
-            default -> check(step, proxy);
+            default -> check(step);
         }
     }
 
-    private void runBeside(List<String> words, LogClient log, FaultyProxy proxy) {
-        String member = "when-active".equals(words.get(0)) ? "owner" : "waiting";
+    private void runBeside(List<String> words, LogClient log) {
+        String member = "when-waiting".equals(words.get(0)) ? "waiting" : "owner";
+        boolean needsIdle = "when-idle".equals(words.get(0));
         beside = CompletableFuture.runAsync(
                 () -> {
                     await().atMost(Duration.ofSeconds(30))
@@ -131,10 +159,24 @@ final class ScenarioRun {
                                     .describe(words.get(1), 0)
                                     .filter(json -> json.containsKey(member))
                                     .isPresent());
-                    assertThatNoException()
-                            .isThrownBy(() -> run(String.join(" ", words.subList(2, words.size())), log, proxy));
+                    if (needsIdle) {
+                        awaitIdle(log);
+                    }
+                    for (String step :
+                            String.join(" ", words.subList(2, words.size())).split(", ")) {
+                        assertThatNoException().isThrownBy(() -> run(step, log));
+                    }
                 },
                 task -> new Thread(task).start());
+    }
+
+    /** Within that time, a consumer stores its first progress, and reads past that position. */
+    private static void awaitIdle(LogClient log) {
+        AtomicLong end = new AtomicLong(-1);
+        await().atMost(Duration.ofSeconds(30)).during(Duration.ofSeconds(3)).until(() -> {
+            long present = join(log.end(Level.LINEARIZABLE));
+            return end.getAndSet(present) == present;
+        });
     }
 
     private static void checkFailing(LogClient log, String consumer, List<String> expected) {
@@ -171,17 +213,28 @@ final class ScenarioRun {
                 .toList();
     }
 
-    private void check(String step, FaultyProxy proxy) throws IOException {
+    private void check(String step) throws IOException {
         String[] sides = step.split(" => ");
-        String line = proxy.url() + " " + sides[0].replace("log=old", "log=" + formerLogId);
+        List<String> urls =
+                Stream.concat(Stream.of(proxy.url()), otherUrls.stream()).toList();
+        String line = String.join(",", urls) + " " + sides[0].replace("log=old", "log=" + formerLogId);
 
-        String result = driver.apply(line);
+        String result = logs.named(String.valueOf(driver.apply(line)));
 
-        assertThat(result).as(step).isEqualTo(String.join(" ", expanded(sides[1])));
+        String expected = String.join(" ", expanded(sides[1]));
+        if (expected.startsWith(SEVERAL_LOGS)) {
+            assertThat(result).as(step).startsWith(SEVERAL_LOGS).contains(urls).contains(expected.split(" "));
+        } else {
+            assertThat(result).as(step).isEqualTo(expected.contains("END") ? expected.replace("END", end()) : expected);
+        }
         int unusedFaults = proxy.finishCall();
         assertThat(unusedFaults == 0 || "unknown".equals(result))
                 .as("each fault has happened")
                 .isTrue();
+    }
+
+    private String end() {
+        return Integer.toString(cluster.primary().client().cluster().getInt("committed"));
     }
 
     private void administer(LogClient log, List<String> words) {
