@@ -115,6 +115,7 @@ export class Calls {
     const { body, history, lastEntry } = await this.nodes.call<Ends & { entries: Stored[] }>({
       path: pathOf(streams) + new URLSearchParams(given).toString(),
       deadline: deadline + waitMs,
+      logId: witness.history.logId,
       place: witness.place,
       lastEntry: witness.lastEntry,
       waitMs,

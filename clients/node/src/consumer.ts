@@ -78,6 +78,8 @@ export class Consumer {
   #graceMs = 0;
   /** The entry that the handler has. */
   #call: { offset: number; since: number } | undefined;
+  /** The handler may have had entries below this offset. */
+  #handledEnd = 0;
   #hasProgress = false;
   /** So many entries below `#suspectEnd` may have ended the previous owner. */
   #suspects = 0;
@@ -175,7 +177,8 @@ export class Consumer {
 
   /** The loss of later entries, such as its own positions, is no news to the handler. */
   #warnOfLoss(fork: number | undefined): void {
-    const passed = this.#stored ? this.#position.next : 0;
+    const passed = this.#handledEnd;
+    this.#handledEnd = 0;
     if (fork === undefined) this.#warnings.say('starts over at the position in the log: the log was rolled back or replaced');
     else if (fork < passed) this.#warnings.say(`starts over at its position in the log, which has lost the entries from offset ${fork} to before ${passed}`);
   }
@@ -219,6 +222,7 @@ export class Consumer {
     const attempts = next > found.next ? 0 : found.attempts;
     this.#position = { ...found, next, attempts, waiting: '', failing: isSame && next === found.next ? found.failing : [] };
     this.#stored = found;
+    if (!isSame) this.#handledEnd = next;
     return last;
   }
 
@@ -449,6 +453,7 @@ export class Consumer {
     let failure: { error: unknown } | undefined;
     const since = now();
     this.#call = { offset: delivery.offset, since };
+    this.#handledEnd = Math.max(this.#handledEnd, delivery.offset + 1);
     try {
       await this.handler(delivery);
     } catch (error) {

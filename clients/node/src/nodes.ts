@@ -37,8 +37,8 @@ export interface Request {
   body?: string;
   /** The number of appends in the body. The answer is then an array with as many outcomes. */
   lines?: number;
-  /** The headers of a witness. */
-  place?: Record<string, string>;
+  logId?: string;
+  place?: string;
   lastEntry?: string;
   isSurvey?: boolean;
   /** The time for which the node may hold a read. */
@@ -185,7 +185,7 @@ export class Nodes {
   }
 
   /** One try. @param limitMs the longest silence */
-  async send<B>(url: string, { path, body, lines, place, lastEntry, isSurvey, signal }: Request, limitMs: number): Promise<Answer<B> | Failure> {
+  async send<B>(url: string, { path, body, lines, logId, place, lastEntry, isSurvey, signal }: Request, limitMs: number): Promise<Answer<B> | Failure> {
     let token: string;
     try {
       token = await this.#presentToken(limitMs);
@@ -197,7 +197,8 @@ export class Nodes {
     const headers = {
       ...(token && { Authorization: `Bearer ${token}` }),
       ...(known && { 'Log-Known': known }),
-      ...place,
+      ...(logId && { 'Log-Id': logId }),
+      ...(place && { 'Log-Place': place }),
       ...(lastEntry && { 'Log-Last-Entry': lastEntry }),
       ...(body !== undefined && { 'Content-Type': lines ? 'application/x-ndjson' : 'application/json' }),
     };

@@ -27,9 +27,9 @@ export class Witness {
     if (offsetOf(lastEntry) > offsetOf(this.lastEntry)) this.lastEntry = lastEntry;
   }
 
-  /** The headers of a request. A node of 0.11.0 knows only the first. */
-  get place(): Record<string, string> {
-    return this.history.logId ? { 'Log-Id': this.history.logId, 'Log-Place': this.history.place(this.end) } : {};
+  /** The `Log-Place` of a request; empty before the log is known. */
+  get place(): string {
+    return this.history.logId && this.history.place(this.end);
   }
 
   /** Lets later requests accept any log. */

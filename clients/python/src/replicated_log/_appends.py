@@ -204,7 +204,7 @@ class AppendQueue:
             return
         body = b"".join(append.line() for append in request)
         furthest = max((append.witness for append in request if append.witness), key=lambda one: one.end, default=Witness())
-        headers = {**furthest.place(), "Log-Last-Entry": self._last_entry}
+        headers = {"Log-Place": furthest.place(), "Log-Last-Entry": self._last_entry}
         before = [append.may_be_stored for append in request]
         for append in request:
             append.deadline, append.patience = max(append.deadline, self._succeeded + append.patience), 0

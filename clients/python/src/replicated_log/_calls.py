@@ -166,7 +166,7 @@ class Calls:
         answer = yield from self.nodes.call(
             path_of(streams) + urlencode({"level": "linearizable", "limit": PAGE_ENTRIES, **given}, doseq=True),
             (self.deadline() if deadline is None else deadline) + wait,
-            headers={**witness.place(), "Log-Last-Entry": witness.last_entry},
+            headers={"Log-Id": witness.history.log_id, "Log-Place": witness.place(), "Log-Last-Entry": witness.last_entry},
             wait=wait,
             is_stopped=is_stopped,
         )

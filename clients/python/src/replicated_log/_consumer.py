@@ -121,6 +121,7 @@ class Consumer:
         self._position: dict[str, Any] = {}  # the next one to store
         self._sent = float("-inf")  # when this instance sent the stored position; its lease starts then
         self._watched = float("-inf")  # when it last looked for the position of another writer
+        self._handled_end = 0  # the handler may have had entries below this offset
         self._has_progress = False
         self._work_ms = 0.0  # of the handler, since the stored position
         self._grace = 0.0  # the seconds that the stored position has added to the lease
@@ -185,7 +186,7 @@ class Consumer:
 
     def _warn_of_loss(self, fork: int | None) -> None:
         """The loss of later entries, such as its own positions, is no news to the handler."""
-        passed = self._position.get("next", 0)
+        passed, self._handled_end = self._handled_end, 0
         if fork is None:
             LOGGER.warning("Consumer %s starts over at the position in the log: the log was rolled back or replaced", self._name)
         elif fork < passed:
@@ -233,6 +234,7 @@ class Consumer:
         self._unstored = self._unstored if is_handled else (0, range(0))
         done = handled.stop if is_handled else max(found["next"], self._position["next"]) if is_same else found["next"]
         self._stored, self._position = found, {**found, "next": done}
+        self._handled_end = self._handled_end if is_same else done
         self._position.pop("waiting", None)
         if done > found["next"]:
             self._position.pop("attempts", None)
@@ -520,7 +522,7 @@ class Consumer:
             erasure=entry.erasure, epoch=entry.epoch,
         )
         begun = time.monotonic()
-        self._call = (entry.offset, begun)
+        self._call, self._handled_end = (entry.offset, begun), max(self._handled_end, entry.offset + 1)
         try:
             result = yield Call(self._handler, delivery, self._renew, self._lease / 6)
             if isinstance(result, (GeneratorType, AsyncGeneratorType)):

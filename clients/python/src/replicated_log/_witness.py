@@ -26,9 +26,9 @@ class Witness:
         self.end = max(self.end, end)
         self.last_entry = max(self.last_entry, last_entry, key=offset_of)
 
-    def place(self) -> dict[str, str]:
-        """The headers of a request. A node of 0.11.0 knows only the first."""
-        return {"Log-Id": self.history.log_id, "Log-Place": self.history.place(self.end)} if self.history.log_id else {}
+    def place(self) -> str:
+        """The `Log-Place` of a request; empty before the log is known."""
+        return self.history.log_id and self.history.place(self.end)
 
 
 def offset_of(entry: str) -> int:

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -149,34 +149,31 @@ final class ScenarioRun {
     }
 
     private void runBeside(List<String> words, LogClient log) {
-        String member = "when-waiting".equals(words.get(0)) ? "waiting" : "owner";
-        boolean needsIdle = "when-idle".equals(words.get(0));
+        Predicate<JsonObject> isDue = switch (words.get(0)) {
+            case "when-active" -> consumer -> consumer.containsKey("owner");
+            case "when-waiting" -> consumer -> consumer.containsKey("waiting");
+            default ->
+                consumer -> consumer.containsKey("owner")
+                        && consumer.getInt("next")
+                                > join(log.stream("a").readAll())
+                                        .entries()
+                                        .getLast()
+                                        .offset();
+        };
         beside = CompletableFuture.runAsync(
                 () -> {
                     await().atMost(Duration.ofSeconds(30))
                             .pollInterval(Duration.ofMillis(10))
                             .until(() -> new Consumers(log)
                                     .describe(words.get(1), 0)
-                                    .filter(json -> json.containsKey(member))
+                                    .filter(isDue)
                                     .isPresent());
-                    if (needsIdle) {
-                        awaitIdle(log);
-                    }
                     for (String step :
                             String.join(" ", words.subList(2, words.size())).split(", ")) {
                         assertThatNoException().isThrownBy(() -> run(step, log));
                     }
                 },
                 task -> new Thread(task).start());
-    }
-
-    /** Within that time, a consumer stores its first progress, and reads past that position. */
-    private static void awaitIdle(LogClient log) {
-        AtomicLong end = new AtomicLong(-1);
-        await().atMost(Duration.ofSeconds(30)).during(Duration.ofSeconds(3)).until(() -> {
-            long present = join(log.end(Level.LINEARIZABLE));
-            return end.getAndSet(present) == present;
-        });
     }
 
     private static void checkFailing(LogClient log, String consumer, List<String> expected) {
@@ -225,16 +222,12 @@ final class ScenarioRun {
         if (expected.startsWith(SEVERAL_LOGS)) {
             assertThat(result).as(step).startsWith(SEVERAL_LOGS).contains(urls).contains(expected.split(" "));
         } else {
-            assertThat(result).as(step).isEqualTo(expected.contains("END") ? expected.replace("END", end()) : expected);
+            assertThat(result).as(step).isEqualTo(expected);
         }
         int unusedFaults = proxy.finishCall();
         assertThat(unusedFaults == 0 || "unknown".equals(result))
                 .as("each fault has happened")
                 .isTrue();
-    }
-
-    private String end() {
-        return Integer.toString(cluster.primary().client().cluster().getInt("committed"));
     }
 
     private void administer(LogClient log, List<String> words) {
