@@ -154,7 +154,7 @@ final class ScenarioRun {
             case "when-waiting" -> consumer -> consumer.containsKey("waiting");
             default ->
                 consumer -> consumer.containsKey("owner")
-                        && consumer.getInt("next")
+                        && consumer.getInt("position")
                                 > join(log.stream("a").readAll())
                                         .entries()
                                         .getLast()
