@@ -78,6 +78,8 @@ export class Consumer {
   #graceMs = 0;
   /** The entry that the handler has. */
   #call: { offset: number; since: number } | undefined;
+  /** The handler may have had entries below this offset. */
+  #handledEnd = 0;
   #hasProgress = false;
   /** So many entries below `#suspectEnd` may have ended the previous owner. */
   #suspects = 0;
@@ -160,17 +162,25 @@ export class Consumer {
     } catch (error) {
       if (error instanceof ConflictError || this.#isStopped()) return;
       if (error instanceof LogReplacedError) {
-        this.#warnings.say('starts over at the position in the new log: the log was restored or replaced');
+        this.#warnOfLoss(error.lostFrom);
         this.#witness.forget();
         [this.#stored, this.#unstored] = [undefined, undefined];
         return;
       }
-      const isLateToken = error instanceof RefusedError && error.status === 401 && this.#witness.logId !== '';
+      const isLateToken = error instanceof RefusedError && error.status === 401 && this.#witness.history.logId !== '';
       const mayPass = error instanceof UnavailableError || error instanceof OutcomeUnknownError || isLateToken;
       if (!mayPass || error instanceof HopelessError) throw error;
       this.#warnings.failing(error.message);
       await pause(1_000, this.#signal);
     }
+  }
+
+  /** The loss of later entries, such as its own positions, is no news to the handler. */
+  #warnOfLoss(fork: number | undefined): void {
+    const passed = this.#handledEnd;
+    this.#handledEnd = 0;
+    if (fork === undefined) this.#warnings.say('starts over at the position in the log: the log was rolled back or replaced');
+    else if (fork < passed) this.#warnings.say(`starts over at its position in the log, which has lost the entries from offset ${fork} to before ${passed}`);
   }
 
   // --- positions
@@ -212,6 +222,7 @@ export class Consumer {
     const attempts = next > found.next ? 0 : found.attempts;
     this.#position = { ...found, next, attempts, waiting: '', failing: isSame && next === found.next ? found.failing : [] };
     this.#stored = found;
+    if (!isSame) this.#handledEnd = next;
     return last;
   }
 
@@ -238,7 +249,7 @@ export class Consumer {
     const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
     const sentAt = now();
     const key = randomBytes(KEY_BYTES).toString('base64url');
-    const { offset, count } = await this.#queue.add(this.calls.encode(values, { key, expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness.logId));
+    const { offset, count } = await this.#queue.add(this.calls.encode(values, { key, expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness));
     [this.#expected, this.#sentAt, this.#graceMs] = [offset + count, sentAt, graceMs];
     [this.#stored, this.#position, this.#hasProgress, this.#workMs] = [position, { ...position }, false, 0];
   }
@@ -359,7 +370,7 @@ export class Consumer {
     if (typeof stream !== 'string' || typeof offset !== 'number') return undefined;
     const entry = await unlessTrimmed(this.#reread(stream, offset));
     if (!(entry instanceof TrimmedError)) return entry;
-    if (typeof message === 'string') return new Entry(record.logId, { stream, offset, message, timestamp: record.timestamp });
+    if (typeof message === 'string') return new Entry(this.#witness.history.originOf(offset), { stream, offset, message, timestamp: record.timestamp });
     this.#position.lostBelow = Math.max(this.#position.lostBelow ?? 0, record.offset + 1);
     return undefined;
   }
@@ -442,6 +453,7 @@ export class Consumer {
     let failure: { error: unknown } | undefined;
     const since = now();
     this.#call = { offset: delivery.offset, since };
+    this.#handledEnd = Math.max(this.#handledEnd, delivery.offset + 1);
     try {
       await this.handler(delivery);
     } catch (error) {
