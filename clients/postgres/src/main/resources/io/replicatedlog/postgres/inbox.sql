@@ -1,4 +1,5 @@
 -- The inbox of the replicated log: one row for each event that a consumer has handled.
+-- The "consumers" NAME/lost/… and NAME/back/… list the handled events that the log has lost, and those that have returned.
 CREATE TABLE ${table} (
     event_key  uuid NOT NULL,
     log_offset bigint NOT NULL,

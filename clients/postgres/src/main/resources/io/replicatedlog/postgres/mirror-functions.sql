@@ -18,7 +18,11 @@ ${columns}
             RAISE 'This transaction cannot see new rows. Wait before it begins, or use READ COMMITTED';
         END IF;
         LOOP
-            IF EXISTS (SELECT FROM ${table_state} s WHERE s.log_id = coalesce($4, s.log_id)
+            IF EXISTS (SELECT FROM ${table_state} s
+                    -- An ancestor of a restored log counts below its fork.
+                    WHERE (s.log_id = coalesce($4, s.log_id) OR EXISTS (
+                        SELECT FROM regexp_matches(s.last_entry, '([0-9]+)/([^, ]+)', 'g') fork
+                        WHERE fork[2] = $4 AND coalesce($1, -1) < fork[1]::bigint))
                     AND (s.next_offset > $1 OR $2 IS NOT NULL AND EXISTS (SELECT FROM ${table} t WHERE t.data ->> 'id' = $2))) THEN
                 RETURN true;
             ELSIF clock_timestamp() >= deadline THEN

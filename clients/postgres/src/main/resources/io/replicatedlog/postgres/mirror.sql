@@ -21,7 +21,7 @@ CREATE TABLE ${table_state} (
     streams     text NOT NULL DEFAULT '',
     log_id      text NOT NULL DEFAULT '',
     next_offset bigint NOT NULL DEFAULT 0,
-    -- The last entry that the command has passed. A log whose disks were reverted lacks that entry.
+    -- The last entry that the command has passed, after the forks of a restored log. A log whose disks were reverted lacks that entry.
     last_entry  text NOT NULL DEFAULT ''
 );
 INSERT INTO ${table_state} DEFAULT VALUES;

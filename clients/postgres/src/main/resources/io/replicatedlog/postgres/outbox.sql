@@ -39,7 +39,7 @@ CREATE TABLE ${table_state} (
     next_offset    bigint NOT NULL DEFAULT 0,
     -- The highest offset of a row that was deleted for its age.
     deleted_offset bigint NOT NULL DEFAULT -1,
-    -- The last entry that the command has passed. A log whose disks were reverted lacks that entry.
+    -- The last entry that the command has passed, after the forks of a restored log. A log whose disks were reverted lacks that entry.
     last_entry     text NOT NULL DEFAULT '',
     -- The only database that may send these rows; empty for any.
     pinned_to      text NOT NULL DEFAULT '',

@@ -96,13 +96,9 @@ class DjangoBillingIT {
                         + cluster.members.get(0).node().data())
                 .output();
         cluster.start();
-        assertThat(mirrors).allMatch(mirror -> mirror.awaitStatus() == 1);
-        relay(" --once").output();
-        assertThat(mirror("order", " --rebuild --once").output())
-                .contains("deleted 0 rows, and inserted 0; updated 300");
-        mirror("customer", " --rebuild --once").output();
-        MIRRORED.forEach(kind -> commands.start(mirror(kind, "")));
+        soon().until(() -> mirrors.stream().allMatch(mirror -> mirror.printed().contains("Deleted their")));
         serve(ORDERS_OF_ROUND, "stayed");
+        assertThat(mirrors.getFirst().printed()).contains("Deleted their 300 rows");
         assertThat(relay.isAlive()).as(relay.printed()).isTrue();
     }
 

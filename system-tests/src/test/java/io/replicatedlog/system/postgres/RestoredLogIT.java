@@ -50,8 +50,7 @@ class RestoredLogIT {
             restore(node, commands, backup);
             assertThat(commands.outbox(db.url(), "--once").output()).contains("Sending 2 rows again");
             assertThat(orders(node.client())).containsExactly("order-1 a", "order-1 b");
-            assertThat(commands.mirror(db.url(), "").output(1)).contains("The log was restored", "--rebuild");
-            commands.mirror(db.url(), "--rebuild --once").output();
+            commands.mirror(db.url(), "--once").output();
             assertThat(db.sql("SELECT stream || ' ' || message FROM orders ORDER BY log_offset"))
                     .containsExactly("order-1 a", "order-1 b");
 
@@ -62,7 +61,7 @@ class RestoredLogIT {
 
             restore(node, commands, empty);
             String stopped = commands.outbox(db.url(), "").output(1);
-            assertThat(stopped).contains("no receipt of this outbox");
+            assertThat(stopped).contains("--keep has deleted them");
             assertThat(orders(node.client())).isEmpty();
             commands.outbox(db.url(), "--once " + stopped.substring(stopped.indexOf("--resend")))
                     .output();
@@ -95,6 +94,9 @@ class RestoredLogIT {
             node.client().append("order-9", "direct", 1, 5_000);
             commands.mirror(db.url(), "--once").output();
             long end = node.client().end();
+            Db repaired = postgres.newDatabase();
+            commands.mirror(repaired.url(), "--create --once --consumer repaired")
+                    .output();
             db.sql("""
                     CREATE TABLE changes (change text);
                     CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO changes VALUES (TG_OP); RETURN NULL; END $$;
@@ -109,8 +111,8 @@ class RestoredLogIT {
                 node.client().append("uses a lost offset", 1);
             }
 
-            assertThat(commands.mirror(db.url(), "").output(1)).contains("reverted", "--rebuild");
-            assertThat(commands.outbox(db.url(), "--once").output()).contains("older state", "Sending 3 rows again");
+            assertThat(commands.outbox(db.url(), "--once").output())
+                    .contains("has lost the entries", "Sending 3 rows again");
             assertThat(commands.mirror(db.url(), "--rebuild --once").output()).contains("updated 4 rows");
             assertThat(db.sql("SELECT stream || ' ' || message FROM orders ORDER BY log_offset"))
                     .isEqualTo(orders(node.client()))
@@ -122,6 +124,11 @@ class RestoredLogIT {
                             "order-2 same",
                             "order-2 other");
             assertThat(db.sql("SELECT * FROM changes")).isEmpty();
+            assertThat(commands.mirror(repaired.url(), "--once --consumer repaired")
+                            .output())
+                    .contains("Deleted their 4 rows");
+            assertThat(repaired.sql("SELECT * FROM orders ORDER BY 1"))
+                    .isEqualTo(db.sql("SELECT * FROM orders ORDER BY 1"));
 
             String[] misspelled = ("mirror orders ordr-* --rebuild --once --database " + db.url()).split(" ");
             assertThat(new EmbeddedCommand(misspelled)
@@ -156,13 +163,9 @@ class RestoredLogIT {
             commands.outbox(db.url(), "--once").output();
 
             restore(node, commands, folder.resolve("backup"));
-            String stopped = commands.outbox(db.url(), "").output(1);
-            assertThat(stopped).contains("would double them");
-            db.sql(stopped.replaceFirst("(?s).*(DELETE FROM [^.]*).*", "$1"));
-            commands.outbox(db.url(), "--once " + stopped.substring(stopped.lastIndexOf("--resend")))
-                    .output();
+            commands.outbox(db.url(), "--once").output();
 
-            assertThat(db.one("SELECT log_offset FROM outbox")).isEqualTo("" + secret);
+            assertThat(db.one("SELECT max(log_offset) FROM outbox")).isEqualTo("" + secret);
             assertThat(commands.of("erase --yes " + noted).output(1)).contains("This is not log", "nothing was erased");
             assertThat(orders(node.client())).containsExactly("order-1 a", "order-1 innocent");
         }

@@ -31,9 +31,13 @@ final class CheckpointRules {
 
     private final DatabaseConflict conflict;
     private final ErasedWork erasedWork;
+    private final LostEvents lostEvents;
 
     /** {@code null} before the first takeover, and after the log was replaced. */
     private volatile Term term;
+
+    /** Set from a restore or a rollback that this instance has seen until its next claim. */
+    private volatile boolean hasSeenOtherLog;
 
     /** The last position that needs no further checkpoint. */
     private Term.Position settled;
@@ -64,6 +68,7 @@ final class CheckpointRules {
             Reports reports) {
         this.conflict = new DatabaseConflict(clockMs);
         this.erasedWork = new ErasedWork(log, assignment.streams(), reports);
+        this.lostEvents = new LostEvents(store, clockMs, reports);
         this.assignment = assignment;
         this.hasErasures = hasErasures;
         this.self = self;
@@ -91,6 +96,7 @@ final class CheckpointRules {
     /** Notes that the log was restored or replaced. */
     void forget() {
         term = null;
+        hasSeenOtherLog = true;
     }
 
     /** Returns the term in which the handler may receive an entry; empty if it must wait for {@link #reconcile}. */
@@ -105,6 +111,10 @@ final class CheckpointRules {
     /** Stays empty for a handler that receives erasures, because it decides itself what outlasts them. */
     ErasedWork erasedWork() {
         return erasedWork;
+    }
+
+    LostEvents lostEvents() {
+        return lostEvents;
     }
 
     /** Stores the checkpoint that is due, or looks for a restore. Must also run while the consumer is idle, and on a standby. */
@@ -233,8 +243,13 @@ final class CheckpointRules {
         });
         store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> {
             requireKnownEntries(history, claim);
+            if (hasSeenOtherLog || history.mayHaveLostEntries(first.stored())) {
+                lostEvents.find(history, claim);
+            }
             claim.store(first.toJson());
             if (!claim.isLost()) {
+                hasSeenOtherLog = term != current;
+                lostEvents.claimed();
                 current.hold(claim, first);
                 if (!hasErasures) {
                     erasedWork.add(history.newlyRedone());

@@ -30,6 +30,20 @@ public interface CheckpointStore {
     /** Returns the statement with which an operator forgets the entries without an event id from an offset on. */
     String statementToForget(long from);
 
+    /**
+     * Returns the first entries, by offset, with which events that have an id last reached the consumer. It may read all handled events.
+     *
+     * @param after only entries with a higher offset and no lower timestamp count
+     */
+    default List<EntryMark> entriesWithId(EntryMark after, int limit) {
+        return List.of();
+    }
+
+    /** Describes the {@linkplain Claim#noteLost lost} events that have not returned, and how to dismiss them; empty if there are none. */
+    default Optional<String> lostEvents() {
+        return Optional.empty();
+    }
+
     /** Returns a name that tells this database from any other, also from a copy. It may change when the server restarts. */
     default String name() {
         return "";
@@ -68,6 +82,9 @@ public interface CheckpointStore {
 
         /** Makes the same check as {@link #store}, and changes nothing. */
         void verify();
+
+        /** Records the events of all {@link #entriesWithId} after this one as lost, unless the claim is revoked. May be repeated. */
+        default void noteLost(EntryMark after) {}
 
         /** Does not block. Any thread may call this method. */
         boolean isLost();

@@ -5,6 +5,7 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
+import io.replicatedlog.client.internal.http.History;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
@@ -43,6 +44,9 @@ final class PositionHistory {
     /** Set if the log lacks the checkpoint's anchor, so that the checkpoint's offsets may belong to another history. */
     private final boolean isReplaced;
 
+    /** Where the log parts from the checkpoint's; {@link Long#MAX_VALUE} if it is the same log, or if no lineage relates them. */
+    private final long fork;
+
     private OffsetRanges missing = new OffsetRanges();
     private OffsetRanges skipped = new OffsetRanges();
     private final NavigableMap<Long, OffsetRanges> redone = new TreeMap<>();
@@ -64,8 +68,8 @@ final class PositionHistory {
     /** Positions from {@link #cursor} to this offset may have been trimmed or erased. */
     private long gapEnd;
 
-    /** The end of the positions that a restored log shares with the checkpoint's history. */
-    private long sharedEnd;
+    /** The newest position that the log shares with the checkpoint's history. */
+    private EntryMark shared = new EntryMark(-1, 0);
 
     /** Where the consumer began anew, if a restored log has none of its older positions; else 0. */
     private long newStart;
@@ -76,12 +80,16 @@ final class PositionHistory {
         this.assignment = assignment;
         this.checkpoint = checkpoint;
         this.last = log.last();
+        this.fork = checkpoint
+                .map(own -> present().sharedWith(own.log()).orElse(Long.MAX_VALUE))
+                .orElse(Long.MAX_VALUE);
         this.isReplaced = checkpoint.isPresent()
                 && lacks(assignment.positionStream(), checkpoint.get().anchor());
         if (checkpoint.isPresent() && !isReplaced) {
             previous = checkpoint.get().stored();
             skipped = checkpoint.get().skipped();
             cursor = checkpoint.get().from();
+            shared = checkpoint.get().anchor();
         }
         checkpoint.ifPresent(own -> redone.putAll(own.redone()));
         String logId = last.next().logId();
@@ -98,7 +106,7 @@ final class PositionHistory {
         if (isReplaced) {
             // A catch-up that the log has lost is replaced by the one that follows from this comparison.
             redone.entrySet()
-                    .removeIf(one -> one.getKey() >= sharedEnd
+                    .removeIf(one -> one.getKey() > shared.offset()
                             && checkpoint.get().redone().get(one.getKey()) == one.getValue());
         }
     }
@@ -145,8 +153,30 @@ final class PositionHistory {
         return !isShared && lacks(assignment.streams(), entry);
     }
 
+    /** Returns whether there is a sign of a restore or a rollback since the checkpoint. Its position is appended later, and may be all that is lost. */
+    boolean mayHaveLostEntries(StoredPosition position) {
+        return checkpoint
+                .filter(own -> isReplaced
+                        || (own.log().logId().isEmpty()
+                                ? !present().forks().isEmpty()
+                                : !own.log().logId().equals(present().logId()))
+                        || own.stored().generation() == position.generation()
+                                && own.stored().next() > position.next())
+                .isPresent();
+    }
+
+    /** Every lost entry has a higher offset than this one, and no lower timestamp. */
+    EntryMark newestShared() {
+        return shared;
+    }
+
+    private History present() {
+        return History.of(last.next().logId());
+    }
+
     private boolean lacks(String streams, EntryMark entry) {
-        return entry.offset() >= last.committed() || entry.offset() >= last.start() && !log.contains(streams, entry);
+        return entry.offset() >= Math.min(fork, last.committed())
+                || entry.offset() >= last.start() && !log.contains(streams, entry);
     }
 
     private void add(FeedEvent.Entry entry) {
@@ -157,7 +187,7 @@ final class PositionHistory {
                 missing = new OffsetRanges();
             } else if (isBeforeRestore(entry)) {
                 missing = missingInOlderLog(position, entry.offset());
-                sharedEnd = entry.offset() + 1;
+                shared = EntryMark.of(entry);
             } else {
                 newStart = isReplaced && cursor == 0 && gapEnd == 0 ? position.next() : newStart;
                 addStep(position, entry.offset(), markIn(json));
@@ -172,7 +202,8 @@ final class PositionHistory {
 
     private boolean isBeforeRestore(FeedEvent.Entry entry) {
         return isReplaced
-                && entry.offset() < checkpoint.orElseThrow().anchor().offset()
+                && entry.offset()
+                        < Math.min(fork, checkpoint.orElseThrow().anchor().offset())
                 && entry.timestamp() <= checkpoint.orElseThrow().anchor().timestamp();
     }
 
@@ -307,7 +338,7 @@ final class PositionHistory {
         while (redone.size() > MAX_REDONE) {
             redone.pollFirstEntry();
         }
-        return new Checkpoint(newest.message(), newest.offset() + 1, EntryMark.of(newest), skipped, redone);
+        return new Checkpoint(newest.message(), newest.offset() + 1, present(), EntryMark.of(newest), skipped, redone);
     }
 
     /** Returns the first entry that a restored log has received since, and that the consumer has passed by beginning at the end again. */
@@ -315,7 +346,9 @@ final class PositionHistory {
         if (newStart <= last.start()) {
             return Optional.empty();
         }
-        long restoredEnd = log.offsetAt(checkpoint.orElseThrow().anchor().timestamp() + 1);
+        long restoredEnd = fork < Long.MAX_VALUE
+                ? fork
+                : log.offsetAt(checkpoint.orElseThrow().anchor().timestamp() + 1);
         return log.read(assignment.streams(), Math.min(Math.max(restoredEnd, last.start()), newStart), newStart)
                 .findFirst();
     }

@@ -119,6 +119,7 @@ final class RunningCheckpoints implements CheckpointRules.Reports {
         try {
             rules.reconcile(isActive.getAsBoolean());
             rules.erasedWork().search();
+            rules.lostEvents().refresh();
             problem = Optional.empty();
         } catch (RuntimeException | Error e) { // the executor would silently cancel the periodic check
             String why = HandlerUnavailableException.reasonIn(e)
@@ -148,6 +149,7 @@ final class RunningCheckpoints implements CheckpointRules.Reports {
                                 + " that were trimmed, or erased or skipped around a restore. The service has logged the cause and its remedy."
                                 + " Afterwards run: replicated-log consumers dismiss " + name)
                         .filter(any -> lostBelow > 0))
+                .or(rules.lostEvents()::report)
                 .map(text -> "Consumer " + name + " " + text);
     }
 

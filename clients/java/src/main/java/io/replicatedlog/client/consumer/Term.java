@@ -62,13 +62,13 @@ final class Term {
     }
 
     Checkpoint checkpointOf(Position due, EntryMark anchor) {
-        return new Checkpoint(due.json(), due.from(), anchor, first.skipped(), first.redone());
+        return new Checkpoint(due.json(), due.from(), first.log(), anchor, first.skipped(), first.redone());
     }
 
-    /** A retry has a negative generation, and belongs to any term. */
+    /** A retry has a negative generation, and belongs to any term. The log that counts is the one from which the entry was read. */
     boolean admits(Delivery entry) {
         return holdsClaim()
-                && logId.equals(entry.logId())
+                && logId.equals(((Attempt) entry).entry().logId())
                 && (entry.generation() < 0 || entry.generation() == generation);
     }
 

@@ -5,6 +5,7 @@ import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.postgres.messaging.InboxTable.Expected;
 import io.replicatedlog.postgres.messaging.InboxTable.Row;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -107,6 +108,15 @@ final class InboxClaim implements CheckpointStore.Claim {
             table.endRivals(claim);
         } else {
             lose();
+        }
+    }
+
+    @Override
+    public void noteLost(CheckpointStore.EntryMark after) {
+        try {
+            table.lost().addAfter(after, claim);
+        } catch (SQLException e) {
+            throw table.unavailable(e);
         }
     }
 

@@ -176,6 +176,28 @@ final class InboxTable implements CheckpointStore {
                 + consumer + "'";
     }
 
+    @Override
+    public List<EntryMark> entriesWithId(EntryMark after, int limit) {
+        try {
+            return lost().handledAfter(after, limit);
+        } catch (SQLException e) {
+            throw unavailable(e);
+        }
+    }
+
+    @Override
+    public Optional<String> lostEvents() {
+        try {
+            return lost().report();
+        } catch (SQLException e) {
+            throw unavailable(e);
+        }
+    }
+
+    LostEventRows lost() {
+        return new LostEventRows(transactions.dataSource(), schema, consumer);
+    }
+
     /** A statement that arrives after its successor changes nothing. */
     boolean store(Expected expected, long serial, String checkpoint) {
         return finds(

@@ -94,6 +94,7 @@ final class InboxTransaction {
             throw new HandlerUnavailableException("the database was restored, or another instance has taken over");
         }
         table.link(connection, row.entry(), earlier.get().entry());
+        table.lost().noteReturn(connection, earlier.get().key(), row.entry());
         return earlier;
     }
 

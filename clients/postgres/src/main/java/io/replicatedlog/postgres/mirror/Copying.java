@@ -24,10 +24,10 @@ final class Copying {
     /** One statement ends with the entry that reaches this size. */
     private static final long STATEMENT_CHARACTERS = 1 << 20;
 
-    private static final int PAGE_ENTRIES = 10_000;
+    static final int PAGE_ENTRIES = 10_000;
 
     /** The heap holds two pages. JSON can need six times the size of a message. */
-    private static final int PAGE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 1 << 20;
 
     private final Feed feed;
     private final Database database;
@@ -47,7 +47,7 @@ final class Copying {
 
     /**
      * @param state as far as this instance knows it
-     * @param hasChanged whether rows have changed
+     * @param hasChanged whether rows or the log have changed
      * @param hasMore false at the end of the log
      */
     record Progress(State state, boolean hasChanged, boolean hasMore) {}
@@ -74,8 +74,14 @@ final class Copying {
      */
     Progress step(State stored, boolean waits) throws SQLException {
         FeedPage page = read(stored.next(), waits);
+        if (!page.next().logId().equals(stored.next().logId())) { // a restored log, which has all that the table has
+            State continued = stored.in(page);
+            return new Progress(table.replace(stored, continued) ? continued : stored, true, true);
+        }
         State from = stored.having(page);
-        List<Entry> entries = page.entries().stream().filter(this::isWanted).toList();
+        List<Entry> entries = page.entries().stream()
+                .filter(entry -> isWanted(entry, settings))
+                .toList();
         long end = page.next().offset();
         if (entries.isEmpty()) {
             boolean isMoved = end > from.next().offset() && table.replace(from, from.at(end));
@@ -119,7 +125,7 @@ final class Copying {
     }
 
     /** As a consumer, a mirror gets the streams of consumers only if it asks for them, and never its own. */
-    private boolean isWanted(Entry entry) {
+    static boolean isWanted(Entry entry, Mirror.Settings settings) {
         return entry.erasure()
                 || StreamPattern.of(settings.streams()).covers(entry.stream())
                         && !entry.stream().equals(Report.POSITIONS + settings.consumer());

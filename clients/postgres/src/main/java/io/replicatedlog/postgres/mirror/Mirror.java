@@ -10,6 +10,7 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.LostRange;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.RowSecurity;
 import io.replicatedlog.postgres.Schema;
@@ -101,6 +102,10 @@ public final class Mirror implements Work {
         known = Optional.of(state);
         Copying.Progress progress = copy(state);
         known = Optional.of(progress.state());
+        if (!progress.state().next().logId().equals(state.next().logId())
+                || progress.state().next().offset() < state.next().offset()) {
+            report.outdated();
+        }
         report.working(progress);
         return progress.hasMore();
     }
@@ -123,7 +128,9 @@ public final class Mirror implements Work {
                 return new Copying.Progress(state, false, true);
             }
             if (e instanceof LogReplacedException) {
-                throw replaced(state.next(), e);
+                LostRange lost = LostRange.below(state.next(), feed).orElseThrow(() -> replaced(state.next(), e));
+                new Repair(feed, database, table, settings).run(state, lost, notes);
+                return new Copying.Progress(table.state(), true, true);
             }
             throw trimmed(state.next(), e.start().orElseThrow(() -> e), e);
         }
@@ -140,7 +147,8 @@ public final class Mirror implements Work {
     /** @param cause {@code null} for none */
     static OperatorNeededException replaced(Bookmark position, Throwable cause) {
         return new OperatorNeededException(
-                "The log was restored, reverted or replaced. The table is at offset " + position.offset() + " of log "
+                "The log was reverted or replaced, and cannot tell which entries it has lost. The table is at offset "
+                        + position.offset() + " of log "
                         + position.logId()
                         + ", and may have rows that this log lacks. Check the URL. Let each outbox send its rows again, and then add --rebuild",
                 cause);

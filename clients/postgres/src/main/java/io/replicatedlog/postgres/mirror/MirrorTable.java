@@ -13,6 +13,7 @@ import io.replicatedlog.syntax.Erasure;
 import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The statements of a mirror. Each one changes the rows and moves the state, and does neither if the state is not where the caller
@@ -36,7 +37,12 @@ final class MirrorTable {
     record State(String streams, Bookmark next) {
 
         State at(long offset) {
-            return new State(streams, new Bookmark(next.logId(), offset).withLastEntry(next.lastEntry()));
+            return new State(streams, next.at(offset).withLastEntry(next.lastEntry()));
+        }
+
+        /** The same position, in the log of a page. */
+        State in(FeedPage page) {
+            return new State(streams, page.next().at(next.offset()).withLastEntry(next.lastEntry()));
         }
 
         /** The same position, with the last entry of a page. */
@@ -120,6 +126,24 @@ final class MirrorTable {
                 entries.stream().mapToLong(Entry::timestamp).toArray(),
                 entries.stream().map(entry -> storable(entry.by())).toArray(String[]::new),
                 entries.stream().map(entry -> hexIfUnstorable(entry.message())).toArray(String[]::new));
+    }
+
+    /** Returns the entries that have no row. It asks even for none, so that a long search does not look like a hung transaction. */
+    List<Entry> missing(List<Entry> entries) throws SQLException {
+        Set<Long> present = Set.copyOf(database.query(
+                schema.sql("SELECT log_offset FROM ${table} WHERE log_offset BETWEEN ? AND ?"),
+                row -> row.getLong(1),
+                entries.isEmpty() ? 0 : entries.getFirst().offset(),
+                entries.isEmpty() ? -1 : entries.getLast().offset()));
+        return entries.stream()
+                .filter(entry -> !present.contains(entry.offset()))
+                .toList();
+    }
+
+    /** Leaves the state to the caller's transaction. @return the number of rows */
+    long deleteFrom(long offset) throws SQLException {
+        RowSecurity.check(database, schema);
+        return database.update(schema.sql("DELETE FROM ${table} WHERE log_offset >= ?"), offset);
     }
 
     /** No text of PostgreSQL can have U+0000. */

@@ -9,7 +9,6 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Schema;
-import io.replicatedlog.postgres.mirror.MirrorTable.State;
 import io.replicatedlog.syntax.StreamName;
 import io.replicatedlog.syntax.StreamPattern;
 import java.sql.SQLException;
@@ -145,9 +144,9 @@ public final class Rebuild {
     /** Ends at the log's present end, so that writers cannot keep it from ending. */
     private void catchUp() throws SQLException {
         Bookmark end = answer(feed.readEnd(Level.LINEARIZABLE)).next();
-        State state = copy.state();
-        while (state.next().offset() < end.offset()) {
-            state = copying.step(state, false).state();
+        Copying.Progress progress = new Copying.Progress(copy.state(), false, true);
+        while (progress.hasMore() && progress.state().next().offset() < end.offset()) {
+            progress = copying.step(progress.state(), false);
         }
     }
 }

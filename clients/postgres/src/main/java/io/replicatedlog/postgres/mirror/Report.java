@@ -106,9 +106,14 @@ final class Report {
         }
     }
 
-    private void noteFailure() {
+    /** The log may have lost the last report. */
+    synchronized void outdated() {
         isDue = true;
         isAwaited = true;
+    }
+
+    private void noteFailure() {
+        outdated();
         newest = Optional.empty();
     }
 

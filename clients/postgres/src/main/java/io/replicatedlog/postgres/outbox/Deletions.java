@@ -11,6 +11,7 @@ import io.replicatedlog.postgres.outbox.OutboxTable.Row;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,7 @@ final class Deletions {
     private final Database database;
     private final OutboxTable table;
     private final Refusals refusals;
+    private final Receipts receipts;
     private final Consumer<String> notes;
     private final Portions erased = new Portions();
     private final Portions old = new Portions();
@@ -39,7 +41,18 @@ final class Deletions {
     /** The reason why old rows stay; empty if the last attempt has succeeded. */
     private Optional<String> failure = Optional.empty();
 
-    Deletions(LogClient log, Database database, OutboxTable table, Refusals refusals, Consumer<String> notes) {
+    interface Receipts {
+        void passPresentEnd() throws SQLException;
+    }
+
+    Deletions(
+            LogClient log,
+            Database database,
+            OutboxTable table,
+            Refusals refusals,
+            Receipts receipts,
+            Consumer<String> notes) {
+        this.receipts = receipts;
         this.log = log;
         this.database = database;
         this.table = table;
@@ -67,28 +80,13 @@ final class Deletions {
             loggedIn = logId;
         }
         boolean isDone = false;
-        for (Row row : erasures.rows()) {
-            // After a restore, a consumer keeps its copy of a later event only if the log has that event again.
-            if (table.hasBacklogBefore(row)) {
-                break;
-            }
+        for (Row row : appendToLog(erasures)) {
             try {
-                if (!logged.contains(row)) {
-                    Work.answer(log.eraseBefore(
-                            row.stream(),
-                            new Bookmark(logId, row.offset())
-                                    .withLastEntry(erasures.state().next().lastEntry()),
-                            row.message()));
-                    logged.add(row);
-                }
                 if (erased.delete(database, most -> table.deleteErased(row, logId, most))) {
                     break;
                 }
                 logged.remove(row);
                 isDone = true;
-            } catch (RefusedException e) {
-                refusals.requireOfRow(e);
-                refusals.mark(Map.of(row, e.getMessage()));
             } catch (SQLException e) {
                 String cause = "Cannot delete the erased rows of " + row.stream() + ": " + explain(e);
                 if (!table.refuse(Map.of(row, cause)).isEmpty()) {
@@ -97,6 +95,36 @@ final class Deletions {
             }
         }
         return isDone;
+    }
+
+    /**
+     * An erasure counts as done only once the state has passed it. So a restored log that accepts the state has all those erasures.
+     *
+     * @return the erasures that the log has
+     */
+    private List<Row> appendToLog(Batch erasures) throws SQLException {
+        Bookmark next = erasures.state().next();
+        int known = logged.size();
+        for (Row row : erasures.rows()) {
+            // After a restore, a consumer keeps its copy of a later event only if the log has that event again.
+            if (table.hasBacklogBefore(row)) {
+                break;
+            }
+            try {
+                if (!logged.contains(row)) {
+                    Work.answer(log.eraseBefore(
+                            row.stream(), next.at(row.offset()).withLastEntry(next.lastEntry()), row.message()));
+                    logged.add(row);
+                }
+            } catch (RefusedException e) {
+                refusals.requireOfRow(e);
+                refusals.mark(Map.of(row, e.getMessage()));
+            }
+        }
+        if (logged.size() > known) {
+            receipts.passPresentEnd();
+        }
+        return erasures.rows().stream().filter(logged::contains).toList();
     }
 
     /** The log may lack what it had. */

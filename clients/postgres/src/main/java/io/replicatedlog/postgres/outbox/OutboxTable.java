@@ -234,7 +234,7 @@ final class OutboxTable {
     }
 
     /**
-     * Marks the rows of all receipts in a range, and moves the state behind the range. Does nothing if the state is elsewhere.
+     * Marks the rows of all receipts in a range, and moves the state behind the range, also into a restored log. Does nothing if the state is elsewhere.
      *
      * @return the offsets of the rows that the table lacks
      */
@@ -245,7 +245,7 @@ final class OutboxTable {
                 .queryByIndex(
                         schema.sql("""
                         WITH moved AS (
-                            UPDATE ${table_state} SET next_offset = ?, %s WHERE log_id = ? AND next_offset = ? RETURNING log_id),
+                            UPDATE ${table_state} SET log_id = ?, next_offset = ?, %s WHERE log_id = ? AND next_offset = ? RETURNING log_id),
                         listed AS (SELECT r.*, log_id FROM moved, %s),
                         marked AS (
                             UPDATE ${table} o SET sent_at = now(), log_offset = r.log_offset, refusal = NULL, refused_at = NULL
@@ -259,6 +259,7 @@ final class OutboxTable {
                         SELECT id, %s, nullif(erases, ''), log_offset, log_id FROM lacking
                         ON CONFLICT DO NOTHING RETURNING log_offset""".formatted(lastEntry.assignment(), LISTED, RECALL, LOST_TAG)),
                         row -> row.getLong(1),
+                        until.logId(),
                         until.offset(),
                         LastEntryColumn.value(until),
                         from.logId(),

@@ -111,7 +111,7 @@ public final class Relay implements Work {
         this.receipts = log.feed(stream).withErased();
         this.checks = new OutboxChecks(database, schema);
         this.refusals = new Refusals(log, table, stream, notes);
-        this.deletions = new Deletions(log, database, table, refusals, notes);
+        this.deletions = new Deletions(log, database, table, refusals, this::passPresentEnd, notes);
         this.keep = new KeepPeriod(database, schema, settings.keep(), settings.isOnce());
     }
 
@@ -294,6 +294,18 @@ public final class Relay implements Work {
         return false;
     }
 
+    /** Moves the state behind all that the log has now. Another relay may move it first, but less far. */
+    private void passPresentEnd() throws SQLException {
+        long end = answer(receipts.readEnd(Level.LINEARIZABLE)).committed();
+        State state = table.state();
+        for (boolean isDone = false; !isDone; ) {
+            State before = state;
+            boolean isRead = readReceipts(before);
+            state = table.state();
+            isDone = isRead && (state.next().offset() >= end || state.equals(before));
+        }
+    }
+
     private List<Receipt.Sent> rowsOf(List<FeedEvent.Entry> entries, State state) {
         List<Receipt.Sent> rows = new ArrayList<>();
         for (FeedEvent.Entry entry : entries) {
@@ -335,11 +347,12 @@ public final class Relay implements Work {
         }
         notes.accept(gap
                 + (ids.getCount() == 0 ? ". No row is unsent, so none is in doubt" : ". Sending the rows in doubt"));
-        mark(state, new Bookmark(state.next().logId(), end), List.of());
+        mark(state, state.next().at(end), List.of());
     }
 
     private void mark(State state, Bookmark until, List<Receipt.Sent> rows) throws SQLException {
-        if (until.offset() <= state.next().offset()) {
+        if (until.offset() <= state.next().offset()
+                && until.logId().equals(state.next().logId())) {
             return;
         }
         LongSummaryStatistics lost = table.mark(state.next(), until, rows);

@@ -9,6 +9,7 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.LostRange;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.outbox.OutboxTable.State;
@@ -19,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Moves an outbox to a log that was restored or reverted, in one transaction. Afterwards a row counts as sent only if that log has its receipt, or
- * has trimmed it. Serves one attempt.
+ * Moves an outbox to a log that rejects its state, in one transaction. If the log names the {@link LostRange}, the outbox goes back to the
+ * fork. Otherwise it compares all receipts, and a row then counts as sent only if that log has its receipt, or has trimmed it. Serves one attempt.
  */
 final class RestoredLog {
 
@@ -60,7 +61,10 @@ final class RestoredLog {
      * @param isAccepted whether an operator has decided to send the rows in doubt again
      */
     void adopt(boolean isAccepted, Consumer<String> notes) throws SQLException {
-        if (isReplaced()
+        Optional<LostRange> range = LostRange.below(state.next(), receipts);
+        if (range.isPresent()) {
+            goBack(range.get(), isAccepted, notes);
+        } else if (isReplaced()
                 && database.inTransaction(() -> {
                     readReceipts();
                     return compare(isAccepted);
@@ -68,14 +72,65 @@ final class RestoredLog {
             table.moved(page.next());
             notes.accept((isReverted()
                             ? "The log was replaced by an older state, as after a revert of disks"
-                            : "The log was restored or replaced: it is now "
-                                    + page.next().logId())
+                            : "The log was replaced: it is now " + page.next().logId())
                     + ". Sending " + resent
                     + " rows again, because it has no receipt of them"
                     + (lost == 0
                             ? ""
                             : ". It has " + lost + " rows that the database lacks; see " + schema.table() + "_lost"));
         }
+    }
+
+    /** A fork never splits an append, so a row below it has its receipt. The relay reads the newer receipts as it always does. */
+    private void goBack(LostRange range, boolean isAccepted, Consumer<String> notes) throws SQLException {
+        long fork = range.fork().offset();
+        boolean isDone = database.inTransaction(() -> {
+            Optional<Long> deleted = lockState();
+            if (deleted.isEmpty()) {
+                return false;
+            }
+            if (deleted.get() >= fork && !isAccepted) {
+                throw new OperatorNeededException(range + ". They include rows up to offset " + deleted.get()
+                        + ", and --keep has deleted them. Only a newer backup has them. To send the remaining rows, add --resend "
+                        + state.next().offset());
+            }
+            if (!range.isEmpty()) {
+                resend("log_offset >= ?", fork);
+            }
+            table.moveTo(range.fork(), fork - 1);
+            return true;
+        });
+        if (isDone) {
+            table.moved(range.fork());
+            if (!range.isEmpty()) {
+                notes.accept(range + ". Sending " + resent + " rows again");
+            }
+        }
+    }
+
+    /** @return the highest offset of a deleted row; empty if another relay has moved the state already */
+    private Optional<Long> lockState() throws SQLException {
+        database.limitPauses();
+        return database
+                .query(
+                        schema.sql(
+                                "SELECT deleted_offset FROM ${table_state} WHERE log_id = ? AND next_offset = ? FOR UPDATE"),
+                        row -> row.getLong(1),
+                        state.next().logId(),
+                        state.next().offset())
+                .stream()
+                .findFirst();
+    }
+
+    /** Makes the selected rows unsent, and all erasures due. */
+    private void resend(String condition, long offset) throws SQLException {
+        // A recalled erasure goes first. So the rows that it has not deleted yet must not follow it.
+        update("""
+                UPDATE ${table} o SET log_offset = NULL FROM ${table} e
+                WHERE e.erases AND e.erased_at IS NULL AND e.place = 0 AND o.stream = e.stream AND NOT o.erases AND o.log_offset < e.log_offset""");
+        resent = update("UPDATE ${table} o SET sent_at = NULL, log_offset = NULL WHERE " + condition, offset);
+        // An erasure follows its receipt, so the backup may end between them.
+        update("UPDATE ${table} SET erased_at = NULL WHERE erases AND erased_at IS NOT NULL");
     }
 
     /** @return false if another relay has moved the state already */
@@ -135,16 +190,11 @@ final class RestoredLog {
     }
 
     private boolean compare(boolean isAccepted) throws SQLException {
-        database.limitPauses();
-        List<Long> deleted = database.query(
-                schema.sql("SELECT deleted_offset FROM ${table_state} WHERE log_id = ? AND next_offset = ? FOR UPDATE"),
-                row -> row.getLong(1),
-                state.next().logId(),
-                state.next().offset());
+        Optional<Long> deleted = lockState();
         if (deleted.isEmpty()) {
             return false;
         }
-        Optional<String> doubt = doubt(deleted.get(0));
+        Optional<String> doubt = doubt(deleted.get());
         if (doubt.isPresent() && !isAccepted) {
             throw new OperatorNeededException("This is log " + page.next().logId()
                     + (isReverted()
@@ -154,21 +204,13 @@ final class RestoredLog {
                     + " that have no receipt there, add --resend "
                     + state.next().offset());
         }
-        // A recalled erasure goes first. So the rows that it has not deleted yet must not follow it.
-        update("""
-                UPDATE ${table} o SET log_offset = NULL FROM ${table} e
-                WHERE e.erases AND e.erased_at IS NULL AND e.place = 0 AND o.stream = e.stream AND NOT o.erases AND o.log_offset < e.log_offset""");
         // The receipts are in one order. So a log that has a later one once had those that it has trimmed or erased.
-        resent = update(
-                """
-                UPDATE ${table} o SET sent_at = NULL, log_offset = NULL, erased_at = NULL
-                WHERE log_offset >= ? AND NOT EXISTS (SELECT FROM receipted r WHERE %s)""".formatted(OutboxTable.IS_LISTED),
+        resend(
+                "log_offset >= ? AND NOT EXISTS (SELECT FROM receipted r WHERE " + OutboxTable.IS_LISTED + ")",
                 inherited < 0 ? 0 : Math.max(page.start(), Math.min(shared, erased) + 1));
         update("""
                 UPDATE ${table} o SET sent_at = coalesce(sent_at, now()), log_offset = r.log_offset
                 FROM receipted r WHERE %s AND o.log_offset IS DISTINCT FROM r.log_offset""".formatted(OutboxTable.IS_LISTED));
-        // An erasure follows its receipt, so the backup may end between them.
-        update("UPDATE ${table} SET erased_at = NULL WHERE erases AND erased_at IS NOT NULL");
         String lacking = " FROM receipted r WHERE is_new AND NOT EXISTS (SELECT FROM ${table} o WHERE "
                 + OutboxTable.IS_LISTED + ")";
         lost = update(
