@@ -248,7 +248,7 @@ final class CheckpointRules {
             }
             claim.store(first.toJson());
             if (!claim.isLost()) {
-                hasSeenOtherLog = term != current;
+                hasSeenOtherLog = term != current; // it may have seen yet another
                 lostEvents.claimed();
                 current.hold(claim, first);
                 if (!hasErasures) {
