@@ -44,11 +44,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ForkedLogIT {
 
     private static Postgres postgres;
-    private static LibertyNode node;
 
     @TempDir
     private Path folder;
 
+    private LibertyNode node;
     private DatabaseCommands commands;
     private Db db;
 
@@ -56,19 +56,17 @@ class ForkedLogIT {
     static void start() throws IOException {
         postgres = new Postgres();
         postgres.administer("CREATE ROLE service LOGIN PASSWORD '" + Postgres.PASSWORD + "'");
-        node = LibertyCluster.node("forked-log", "node", Map.of()).launch().awaitReady();
-        soon().until(node::leads);
     }
 
     @AfterAll
     static void stop() {
-        node.close();
         postgres.close();
     }
 
     @BeforeEach
-    void createTables() {
-        assertThat(node.client().post("/api/test/clean", "").status()).isEqualTo(200);
+    void createLogAndTables() throws IOException {
+        node = LibertyCluster.node("forked-log", "node", Map.of()).launch().awaitReady();
+        soon().until(node::leads);
         commands = new DatabaseCommands(node.url());
         db = postgres.newDatabase();
         relay("--create");
@@ -84,8 +82,9 @@ class ForkedLogIT {
     }
 
     @AfterEach
-    void stopCommands() {
+    void stopLogAndCommands() {
         commands.close();
+        node.close();
     }
 
     @Test

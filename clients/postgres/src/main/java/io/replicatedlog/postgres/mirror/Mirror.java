@@ -147,7 +147,7 @@ public final class Mirror implements Work {
     /** @param cause {@code null} for none */
     static OperatorNeededException replaced(Bookmark position, Throwable cause) {
         return new OperatorNeededException(
-                "The log was reverted or replaced, and cannot tell which entries it has lost. The table is at offset "
+                "The log was restored, reverted or replaced. The table is at offset "
                         + position.offset() + " of log "
                         + position.logId()
                         + ", and may have rows that this log lacks. Check the URL. Let each outbox send its rows again, and then add --rebuild",

@@ -72,7 +72,8 @@ final class RestoredLog {
             table.moved(page.next());
             notes.accept((isReverted()
                             ? "The log was replaced by an older state, as after a revert of disks"
-                            : "The log was replaced: it is now " + page.next().logId())
+                            : "The log was restored or replaced: it is now "
+                                    + page.next().logId())
                     + ". Sending " + resent
                     + " rows again, because it has no receipt of them"
                     + (lost == 0
