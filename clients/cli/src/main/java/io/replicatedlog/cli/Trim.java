@@ -195,7 +195,7 @@ final class Trim implements Callable<Integer> {
     private String backup(AdminCalls calls, AdminCalls.Answer state, long before) {
         NodeStates states = new NodeStates();
         states.add(state);
-        states.ask(calls, connection.urls(), NodeStates.nodesOf(state.body()))
+        states.ask(calls, calls.logs().nodes(), NodeStates.nodesOf(state.body()))
                 .completeOnTimeout(null, OTHERS_WAIT_MS, TimeUnit.MILLISECONDS)
                 .join();
         return states.lastBackup(state.body().getString("logId", ""))

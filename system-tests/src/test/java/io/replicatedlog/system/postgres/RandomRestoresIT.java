@@ -42,6 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Alone
 class RandomRestoresIT {
 
+    /** As in the manual. */
+    private static final String LOST_EVENTS = """
+            SELECT log_offset FROM inbox l WHERE consumer ^@ 'billing/lost/' AND NOT EXISTS (
+                SELECT FROM inbox WHERE event_key = l.event_key AND consumer = replace(l.consumer, '/lost/', '/back/'))""";
+
     private final Random random = new Random(Seeds.FIRST);
     private final List<AutoCloseable> started = new ArrayList<>();
     private final List<Program> programs = new ArrayList<>();
@@ -90,22 +95,29 @@ class RandomRestoresIT {
         for (int round = 0; round < 3; round++) {
             write(20 + random.nextInt(20));
             List<Entry> before = assertAllAgree();
-            long fork = round == complete ? -1 : before.get(1 + random.nextInt(before.size() - 1)).offset();
-            System.out.println("Round " + round + " restores up to " + fork + " of " + before.getLast().offset());
+            long fork = round == complete
+                    ? -1
+                    : before.get(1 + random.nextInt(before.size() - 1)).offset();
+            System.out.println("Round " + round + " restores up to " + fork + " of "
+                    + before.getLast().offset());
 
             restore(fork);
 
             if (fork >= 0) {
                 forks.add(fork);
                 before.stream()
-                        .filter(entry -> entry.offset() >= fork && entry.message().contains("direct"))
+                        .filter(entry ->
+                                entry.offset() >= fork && entry.message().contains("direct"))
                         .forEach(entry -> lost.add(entry.message()));
                 expected.removeAll(lost);
             }
             List<Entry> after = assertAllAgree();
             assertThat(after.stream().map(RandomRestoresIT::id))
                     .as("the ids of the entries that have survived")
-                    .containsAll(before.stream().filter(entry -> fork < 0 || entry.offset() < fork).map(RandomRestoresIT::id).toList());
+                    .containsAll(before.stream()
+                            .filter(entry -> fork < 0 || entry.offset() < fork)
+                            .map(RandomRestoresIT::id)
+                            .toList());
             assertThat(losses).isEqualTo(forks);
         }
         write(10);
@@ -127,11 +139,18 @@ class RandomRestoresIT {
         programs.add(commands.start(cluster.command("backup " + archive() + " --follow --every 1s", "log-backup")));
         billing = started(new JdbcService("billing", postgres.newDatabase(), cluster));
         billing.inbox.consume("billing", "order-*", JdbcService.QUICK, entry -> billing.save(entry.message()));
-        log = started(LogClient.builder(cluster.members.stream().map(SecuredCluster.Member::url).toArray(String[]::new))
+        log = started(LogClient.builder(
+                        cluster.members.stream().map(SecuredCluster.Member::url).toArray(String[]::new))
                 .sslContext(cluster.trust)
-                .token(() -> cluster.tokens.of("log-reader", "log-writer"))
+                .token(() -> cluster.tokens.named("services", "log-reader", "log-writer"))
                 .build());
-        log.consume("plain", "order-*", JdbcService.QUICK, entry -> consumed.computeIfAbsent(entry.logId() + ":" + entry.offset(), _ -> new CopyOnWriteArrayList<>()).add(entry.message()));
+        log.consume(
+                "plain",
+                "order-*",
+                JdbcService.QUICK,
+                entry -> consumed.computeIfAbsent(
+                                entry.logId() + ":" + entry.offset(), _ -> new CopyOnWriteArrayList<>())
+                        .add(entry.message()));
         follow(Bookmark.START);
     }
 
@@ -147,7 +166,8 @@ class RandomRestoresIT {
                 })
                 .ended()
                 .exceptionally(failure -> {
-                    if ((failure instanceof LogReplacedException ? failure : failure.getCause()) instanceof LogReplacedException replaced) {
+                    if ((failure instanceof LogReplacedException ? failure : failure.getCause())
+                            instanceof LogReplacedException replaced) {
                         long fork = replaced.lostFrom().orElseThrow();
                         losses.add(fork);
                         followed.tailMap(fork).clear();
@@ -174,34 +194,56 @@ class RandomRestoresIT {
 
     /** @param fork -1 for all entries */
     private void restore(long fork) {
+        String logId =
+                cluster.members.getFirst().admin().get("/api/v1/history").json().getString("logId");
         cluster.members.forEach(member -> member.node().freeze());
         cluster.members.forEach(member -> {
             member.node().kill();
             member.node().moveDataAway();
         });
-        commands.of("restore " + archive() + " " + cluster.members.getFirst().node().data() + (fork < 0 ? "" : " --until " + fork)).output();
+        commands.of("restore --log-id " + logId + " " + archive() + " "
+                        + cluster.members.getFirst().node().data() + (fork < 0 ? "" : " --until " + fork))
+                .output();
         cluster.start();
     }
 
     /** Waits until every part has caught up, and returns the entries. */
     private List<Entry> assertAllAgree() {
-        soon().untilAsserted(() -> assertThat(entries()).map(Entry::message).containsExactlyInAnyOrderElementsOf(expected));
+        soon().untilAsserted(
+                        () -> assertThat(entries()).map(Entry::message).containsExactlyInAnyOrderElementsOf(expected));
         List<Entry> entries = entries();
         List<String> messages = entries.stream().map(Entry::message).toList();
         soon().untilAsserted(() -> {
             assertThat(List.copyOf(followed.values())).as("the follower").isEqualTo(messages);
-            assertThat(reports.sql("SELECT message FROM orders ORDER BY log_offset")).as("the mirror").isEqualTo(messages);
-            assertThat(entries).as("the consumer").allSatisfy(entry -> assertThat(consumed.get(id(entry))).containsOnly(entry.message()));
-            assertThat(billing.effects()).as("the inbox").doesNotHaveDuplicates().hasSize(events);
+            assertThat(reports.sql("SELECT message FROM orders ORDER BY log_offset"))
+                    .as("the mirror")
+                    .isEqualTo(messages);
+            assertThat(entries)
+                    .as("the consumer")
+                    .allSatisfy(entry -> assertThat(consumed.get(id(entry))).containsOnly(entry.message()));
+            assertThat(billing.effects())
+                    .as("the inbox")
+                    .doesNotHaveDuplicates()
+                    .hasSize(events);
+            assertThat(billing.db.sql(LOST_EVENTS))
+                    .as("the inbox's lost events")
+                    .hasSameSizeAs(lost);
         });
-        soon().untilAsserted(() -> assertThat(commands.of("read order-* --backup " + archive()).output().lines().filter(line -> line.startsWith("{")))
+        soon().untilAsserted(() -> assertThat(commands.of("read order-* --backup " + archive())
+                        .output()
+                        .lines()
+                        .filter(line -> line.startsWith("{")))
                 .as("the archive")
                 .containsExactlyElementsOf(messages));
         return entries;
     }
 
     private List<Entry> entries() {
-        return log.feed("order-*").read(Bookmark.START, 10_000, Level.LINEARIZABLE).toCompletableFuture().join().entries();
+        return log.feed("order-*")
+                .read(Bookmark.START, 10_000, Level.LINEARIZABLE)
+                .toCompletableFuture()
+                .join()
+                .entries();
     }
 
     private static String id(Entry entry) {
