@@ -215,7 +215,7 @@ class RandomRestoresIT {
         List<String> messages = entries.stream().map(Entry::message).toList();
         soon().untilAsserted(() -> {
             assertThat(List.copyOf(followed.values())).as("the follower").isEqualTo(messages);
-            assertThat(reports.sql("SELECT message FROM orders ORDER BY log_offset"))
+            assertThat(reports.sql("SELECT replace(data::text, ' ', '') FROM orders ORDER BY log_offset"))
                     .as("the mirror")
                     .isEqualTo(messages);
             assertThat(entries)
