@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The id of a server-sent event: {@code OFFSET@EPOCH/LOG}. {@code EventSource} sends nothing else when it reconnects, so the id has what
+ * The id of a server-sent event: {@code OFFSET@EPOCH/LOG}, and in a restored log a semicolon and its forks. {@code EventSource} sends nothing else when it reconnects, so the id has what
  * other clients send in headers.
  *
  * @param offset the one before the client's next entry
@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  */
 record EventId(long offset, Optional<LastEntry> last, Optional<Place> place) {
 
-    private static final Pattern TEXT = Pattern.compile("(-1|[0-9]{1,18})(?:(?:@([0-9]{1,18}))?/(.{36}))?");
+    private static final Pattern TEXT = Pattern.compile("(-1|[0-9]{1,18})(?:(?:@([0-9]{1,18}))?/(.{36})(?:;(.+))?)?");
 
     /**
      * @param parameter counts without the header, which replacements of EventSource cannot send
@@ -44,20 +44,22 @@ record EventId(long offset, Optional<LastEntry> last, Optional<Place> place) {
         return new EventId(
                 offset,
                 Optional.ofNullable(parts.group(2)).map(epoch -> new LastEntry(offset, Long.parseLong(epoch))),
-                LogIds.parse(parts.group(3)).map(logId -> new Place(Lineage.NONE, logId, offset + 1)));
+                Optional.ofNullable(parts.group(3))
+                        .flatMap(logId -> LogIds.place(
+                                (parts.group(4) == null ? "" : parts.group(4) + ",") + (offset + 1) + "/" + logId)));
     }
 
     /**
      * Writes the ids of one moment.
      *
-     * @param suffix the slash and the log; empty for plain offsets
+     * @param suffix the slash, the log and its forks; empty for plain offsets
      */
     record Format(String suffix, Log log, long committed) {
 
         static final Format PLAIN = new Format("", null, 0);
 
-        static Format of(UUID logId, Log log, long committed) {
-            return new Format("/" + logId, log, committed);
+        static Format of(UUID logId, Lineage lineage, Log log, long committed) {
+            return new Format("/" + logId + (lineage.isEmpty() ? "" : ";" + lineage), log, committed);
         }
 
         String of(long offset, long epoch) {

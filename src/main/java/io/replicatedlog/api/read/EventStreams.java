@@ -6,6 +6,7 @@ import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.http.OpenAnswer;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.Cursor;
@@ -108,12 +109,11 @@ class EventStreams {
 
     /** For a client that resumes with nothing but an id. */
     private EventId.Format ids() {
-        return node.storage()
-                .identity()
-                .load()
-                .currentEpoch()
+        Identity own = node.storage().identity().load();
+        return own.currentEpoch()
                 .map(epoch -> EventId.Format.of(
                         epoch.logId(),
+                        own.lineage(),
                         node.storage().log(),
                         node.storage().committed().get()))
                 .orElse(EventId.Format.PLAIN);

@@ -156,6 +156,11 @@ public final class ArchiveBackup {
             throw new ArchiveException(directory + " is an archive of another log, " + found.log() + "; " + node.url()
                     + " has an unrelated one, as after a wipe. Keep this archive, and save the log to a new one");
         }
+        Optional<Archive> inherited = found.logs().with(log, lineage).archiveOf(log);
+        if (inherited.isPresent()
+                && !options.acceptsGaps()) { // a refused backup must not change which log is the latest
+            Save.requireNoGap(inherited.get(), node.start());
+        }
         writer.continueWith(log, lineage);
         reports.notes()
                 .accept(directory + " continues with log " + log + ". Its last backup was of log " + found.log());

@@ -70,8 +70,11 @@ final class Forks {
                 .filter(change -> latest.last().latestMs() - change.sinceMs() > SETTLED_MS)
                 .isPresent();
         if (!isSettled && !diverged(latest).isEmpty()) {
-            throw new ArchiveException(latest
-                    + " has logs with different entries, as after a drill or a partial restore; " + choices(latest));
+            throw new ArchiveException(
+                    latest
+                            + " has logs with different entries, as after a drill or a partial restore; "
+                            + choices(latest)
+                            + ". The erasures of the other logs are repeated; leave out those of a drill with --undo and its id");
         }
     }
 

@@ -69,6 +69,15 @@ final class Save {
         return fetch(Optional.empty(), out, (held, records) -> {});
     }
 
+    /** @param start the first offset of the log */
+    static void requireNoGap(Archive found, long start) throws ArchiveException {
+        if (start > found.end()) {
+            throw new ArchiveException(
+                    "The log has trimmed " + new Gap(found.log(), found.end(), start).entries() + ", which " + found
+                            + " lacks, with any erasures among them; to continue with that gap, use --accept-gap");
+        }
+    }
+
     /**
      * Adds to an archive what it lacks.
      *
@@ -80,10 +89,8 @@ final class Save {
         Optional<Content> before = Optional.empty();
         if (archive.found().isPresent()) {
             Archive found = archive.found().get();
-            if (start > found.end() && !acceptsGaps) {
-                throw new ArchiveException("The log has trimmed " + new Gap(found.log(), found.end(), start).entries()
-                        + ", which " + directory
-                        + " lacks, with any erasures among them; to continue with that gap, use --accept-gap");
+            if (!acceptsGaps) {
+                requireNoGap(found, start);
             }
             before = start > found.end() ? Optional.empty() : Optional.of(found.tail());
         }

@@ -124,6 +124,18 @@ class ForkedArchiveTest extends RestoresOfANode {
     }
 
     @Test
+    void shouldKeepTheLatestLogIfTheBackupOfARestoredOneIsRefused() throws IOException {
+        serve(restore(until(parent, 2)));
+        append("eve", "<eve-2>");
+        append("eve", "<eve-3>");
+        node.start = 3;
+
+        assertThatThrownBy(this::backUp).hasMessageContaining("--accept-gap");
+
+        assertThat(ArchivedLogs.in(archive).latest().orElseThrow().log()).isEqualTo(parent);
+    }
+
+    @Test
     void shouldKeepSiblingsApart() throws IOException {
         List<Served> siblings = new ArrayList<>();
         for (Served restored : List.of(restore(Range.ALL), restore(Range.ALL))) {

@@ -95,14 +95,16 @@ class RandomRestoresIT {
         for (int round = 0; round < 3; round++) {
             write(20 + random.nextInt(20));
             List<Entry> before = assertAllAgree();
-            long fork = round == complete
+            long until = round == complete
                     ? -1
                     : before.get(1 + random.nextInt(before.size() - 1)).offset();
-            System.out.println("Round " + round + " restores up to " + fork + " of "
+            System.out.println("Round " + round + " restores up to " + until + " of "
                     + before.getLast().offset());
 
-            restore(fork);
+            restore(until);
 
+            long fork = until < 0 ? -1 : lastFork();
+            assertThat(fork).as("the start of the append at that offset").isLessThanOrEqualTo(until);
             if (fork >= 0) {
                 forks.add(fork);
                 before.stream()
@@ -192,8 +194,20 @@ class RandomRestoresIT {
         });
     }
 
-    /** @param fork -1 for all entries */
-    private void restore(long fork) {
+    private long lastFork() {
+        return cluster.members
+                .getFirst()
+                .admin()
+                .get("/api/v1/history")
+                .json()
+                .getJsonArray("forks")
+                .getLast()
+                .asJsonObject()
+                .getInt("offset");
+    }
+
+    /** @param until -1 for all entries */
+    private void restore(long until) {
         String logId =
                 cluster.members.getFirst().admin().get("/api/v1/history").json().getString("logId");
         cluster.members.forEach(member -> member.node().freeze());
@@ -202,7 +216,7 @@ class RandomRestoresIT {
             member.node().moveDataAway();
         });
         commands.of("restore --log-id " + logId + " " + archive() + " "
-                        + cluster.members.getFirst().node().data() + (fork < 0 ? "" : " --until " + fork))
+                        + cluster.members.getFirst().node().data() + (until < 0 ? "" : " --until " + until))
                 .output();
         cluster.start();
     }

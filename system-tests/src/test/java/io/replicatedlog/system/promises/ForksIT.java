@@ -21,6 +21,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -143,6 +144,8 @@ class ForksIT {
             EventClient.Event cut = firstEvent(restored, eventIds.get(3));
             assertThat(cut.name() + cut.data()).isEqualTo("cut{\"end\":2}");
             assertThat(firstEvent(restored, cut.id()).message()).isEqualTo("a");
+            String ofSibling = firstEvent(restored, "3").id().replace(child, new UUID(1, 1).toString());
+            assertThat(firstEvent(restored, ofSibling).data()).isEqualTo(cut.data());
 
             String ids = command(
                             restored.url(),

@@ -66,7 +66,7 @@ final class Warnings {
             report(
                     WARNING,
                     "continues at its position in the restored log, which has lost the entries from offset " + shared
-                            + " to before " + former.offset());
+                            + " to before " + former.offset() + " of log " + former.logId());
         } else {
             report(Level.INFO, "continues at its position in the restored log");
         }
