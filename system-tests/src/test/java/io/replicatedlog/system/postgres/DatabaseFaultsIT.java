@@ -150,7 +150,7 @@ class DatabaseFaultsIT {
         commands.outbox(shop.url(), "--create --once").output();
         commands.mirror(reports.url(), "--create --once").output();
         reports.sql("""
-                CREATE TABLE billed (stream text, n int, PRIMARY KEY (stream, n));
+                CREATE TABLE billed (stream text, n int, UNIQUE (stream, n));
                 CREATE FUNCTION bill() RETURNS trigger LANGUAGE plpgsql AS $$
                 BEGIN INSERT INTO billed VALUES (NEW.stream, (NEW.data ->> 'n')::int) ON CONFLICT DO NOTHING; RETURN NULL; END $$;
                 CREATE TRIGGER bill AFTER INSERT ON orders FOR EACH ROW EXECUTE FUNCTION bill()""");
