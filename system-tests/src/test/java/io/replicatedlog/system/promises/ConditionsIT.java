@@ -77,6 +77,9 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             If-Unmodified-Since: Thu, 01 Jan 2015 00:00:00 GMT | 400 400 400 400
             Log-Id: 00000000-0000-0001-0000-000000000001   | 409 409 409 409
             Log-Id: x                                      | 400 400 400 400
+            Log-Place: 0/00000000-0000-0001-0000-000000000001 | 409 409 409 409
+            Log-Place: 17                                  | 400 400 400 400
+            Log-Known: 00000000-0000-0001-0000-000000000001 | 421 421 421 421
             Log-Last-Entry: start                          | 200 200 200 200
             Log-Last-Entry: END@9                          | 409 409 409 409
             Log-Last-Entry: x                              | 400 400 400 400

@@ -51,6 +51,7 @@ class TrueAnswersTableTest {
                     "stopping",
                     "not-ready",
                     "primary-unknown",
+                    "wrong-log",
                     "outcome-unknown",
                     "log-full" -> Basis.NODE;
             case "foreign-log", "fenced", "diverged", "mismatch", "not-a-member", "members-changed", "led", "further" ->
