@@ -71,7 +71,7 @@ class DocumentsIT {
         "concepts/overview, 1",
         "develop/consumers, 3",
         "develop/event-sourcing, 5",
-        "develop/search-and-export, 3",
+        "develop/search-and-export, 4",
         "concepts/guarantees, 1",
         "operate/monitoring, 1",
         "operate/membership, 1",
