@@ -55,8 +55,9 @@ final class SharedRequest {
         // If the log lacks these entries, it refuses the whole request. Each line then gets a request of its own.
         Bookmark furthest = lines.stream()
                 .map(MessageBatch::origin)
+                .filter(place -> place.offset() >= 0)
                 .max(Comparator.comparingLong(Bookmark::offset))
-                .orElseThrow();
+                .orElse(Bookmark.START);
         Position last =
                 lines.stream().map(line -> line.origin().lastEntry()).reduce(Position.START, Position::furthest);
         return furthest.placing(new NodeRequest(PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray()))
