@@ -25,8 +25,10 @@ final class Refusals {
     /** The refusals that one row can cause. */
     private static final Set<Integer> OF_ROW = Set.of(400, FORBIDDEN, 409, 413);
 
-    /** No log has this id, so no log stores an append with these options. A node checks the rights first. The bookmark depends on no entry, so
-     * the probes can share a request. */
+    /**
+     * No log has this id, so no log stores an append with these options. A node checks the rights first. The bookmark depends on no entry,
+     * so the probes can share a request.
+     */
     private static final AppendOptions NEVER_STORED =
             new AppendOptions().expectedEnd(new Bookmark(new UUID(0, 0).toString(), Bookmark.START.offset()));
 
