@@ -34,6 +34,9 @@ public record Place(Lineage lineage, UUID logId, long end) {
         if (lineage.forkFrom(present).isPresent()) { // else the client would take the newer entries for lost
             return Optional.of(WrongLogException.ofAncestor(present, logId));
         }
+        if (logId.equals(present)) {
+            return Optional.empty();
+        }
         long shared = node.lineage().sharedWith(present, lineage, logId).orElse(-1);
         if (shared < 0) {
             return Optional.of(new OtherLogException(logId, present));
