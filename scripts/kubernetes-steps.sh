@@ -13,6 +13,7 @@ service=http://replicated-log:8080
 stream=lab
 allowed_pause_ms=5000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
 overlay=kube/overlays/lab
+both='app.kubernetes.io/name in (replicated-log-outbox, replicated-log-mirror)'
 database_files=/var/lib/database # kubernetes.sh has replaced /var/lib
 
 fail() { echo "$step: FAILED: $*" >&3; exit 1; }
@@ -276,14 +277,18 @@ step_abort() {
   rolled_out
 }
 
-step_restore() {
-  echo cancelled | program append orders # younger than the backup
-  start_restore newest.backup
+finish_restore() {
   finish_job replicated-log-restore Complete
   cp backed-up acknowledged
   kubectl delete pvc -l app.kubernetes.io/name=replicated-log --field-selector metadata.name!=data-replicated-log-0
   kubectl apply -k $overlay
   rolled_out
+}
+
+step_restore() {
+  echo cancelled | program append orders # younger than the backup
+  start_restore newest.backup
+  finish_restore
   echo shipped | program append orders
   expect_orders 'placed paid shipped'
   await program status </dev/null # cluster DNS may hide the primary from a new pod for 30 s
@@ -428,9 +433,7 @@ renew_token() {
   [[ -n $container && $(outbox_container) == "$container" ]] || fail "the outbox restarted for its new token"
 }
 
-# Uses the log of the step start or secure.
-step_database() {
-  local inserter both='app.kubernetes.io/name in (replicated-log-outbox, replicated-log-mirror)'
+start_outbox_and_mirror() {
   start_database
   follow 'kubectl exec .* outbox --print-schema'
   sql "$SHOP" 'GRANT SELECT, INSERT, UPDATE, DELETE ON outbox, outbox_state, outbox_lost TO relay; CREATE SEQUENCE numbers'
@@ -442,7 +445,41 @@ $(grep -o 'components: .*/outbox.*/mirror]' kube/README.md)
 images: [{name: replicated-log, newName: localhost/replicated-log-lab, newTag: $(tag)}]
 END
   follow 'for name in outbox'
+}
 
+stop_outbox_and_mirror() {
+  kubectl scale deployment/replicated-log-{outbox,mirror} --replicas=0
+  kubectl wait --for=delete pods -l "$both" --timeout=2m
+}
+
+containers() { kubectl get pods -l "$both" -o 'jsonpath={.items[*].status.containerStatuses[0].containerID}'; }
+
+# The outbox and the mirror continue after a restore, with no command and no restart. Uses the log of the step start.
+step_resume() {
+  local before
+  start_outbox_and_mirror
+  insert_rows
+  await_mirror
+  before=$(containers)
+  cp acknowledged backed-up
+  back_up
+  start_restore newest.backup
+  insert_rows # while no node runs
+  finish_restore
+  insert_rows
+  await_mirror
+  check_rows
+  [[ $(wc -w <<<"$before") == 2 && $(containers) == "$before" ]] || fail "the outbox or the mirror restarted"
+  stop_outbox_and_mirror
+  kubectl delete deployment/replicated-log-{outbox,mirror}
+  stop_database
+  rm -r $database_files
+}
+
+# Uses the log of the step start or secure.
+step_database() {
+  local inserter
+  start_outbox_and_mirror
   rm -f stop-rows
   insert_steadily &
   inserter=$!
@@ -456,8 +493,7 @@ END
   [ $scheme = http ] || renew_token
 
   # With no pod left, only the jobs can send these rows and mend the mirror.
-  kubectl scale deployment/replicated-log-{outbox,mirror} --replicas=0
-  kubectl wait --for=delete pods -l "$both" --timeout=2m
+  stop_outbox_and_mirror
   insert_rows
   sql "$REPORTS" "DELETE FROM orders WHERE stream = 'order-1'"
   follow 'rjob outbox'
@@ -475,7 +511,7 @@ for step in "$@"; do
   "step_$step"
   stop_clients
   check_reads
-  [[ $step == abort || $step == restore ]] || check_quorum # these two stop all nodes
+  [[ $step == abort || $step == restore || $step == resume ]] || check_quorum # these stop all nodes
   check_members
   printf '%-8s ok in %3d s: %4d appends, none lost, longest pause %5d ms; %4d reads, none empty, %d failed\n' "$step" \
     $((SECONDS - began)) "$(wc -l <pauses)" "$(longest_pause_in_ms)" "$(wc -l <reads)" "$(grep -vc ' 200$' reads)" >&3
