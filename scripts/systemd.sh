@@ -219,7 +219,7 @@ step_restore() {
   end=$(on n1 'sudo /usr/local/bin/replicated-log restore fetched/ --config /etc/replicated-log.d' | sed 's/.* to before \([0-9]*\) .*/\1/')
   on_nodes 'systemctl start replicated-log'
   await_log
-  on admin "replicated-log status | grep '^Restored from log .* at offset $end$'"
+  on admin "replicated-log status | grep '^Forked from log .* at offset $end$'"
   on admin 'echo shipped | replicated-log append order-18; systemctl start replicated-log-backup'
   on admin 'set -- /var/bucket/logs/*/; [ $# = 1 ]; replicated-log check "$1"
     [ "$(replicated-log read order-18 --backup "$1" | xargs)" = "placed paid shipped" ]'

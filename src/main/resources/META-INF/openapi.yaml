@@ -1244,6 +1244,39 @@ paths:
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
+  /api/v1/site:
+    post:
+      tags: [Cluster]
+      operationId: changeSite
+      summary: Switch to this site, take over, fence or rejoin
+      description: >-
+        Acts on the site of the node that is called. After outcome-unknown, repeat the request to finish it.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/SiteCommand" }
+            examples:
+              the preview of a takeover:
+                value: { action: takeover, dryRun: true }
+      responses:
+        "200":
+          description: The site has the wanted role
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/SiteChanged" }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "421": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
   /api/v1/rules:
     get:
       tags: [Log]
@@ -2557,6 +2590,7 @@ components:
         createLog:
           type: boolean
           description: False if this node never bootstraps an empty log
+        site: { $ref: "#/components/schemas/Site" }
         mayBeLost:
           type: string
           description: What the primary's last startup may have lost, and why; absent if nothing
@@ -2754,6 +2788,7 @@ components:
           type: string
           format: uuid
           description: The log that this node follows; absent until a primary has called
+        forks: { $ref: "#/components/schemas/Forks" }
         epoch:
           type: integer
           format: int64
@@ -2806,7 +2841,112 @@ components:
         createLog:
           type: boolean
           description: False if this node never bootstraps an empty log
+        site: { $ref: "#/components/schemas/Site" }
         caller: { $ref: "#/components/schemas/Caller" }
+
+    Site:
+      type: object
+      description: Both sites, as this node knows them; absent without another site
+      required: [role, other]
+      properties:
+        role: { $ref: "#/components/schemas/SiteRole" }
+        lagSeconds:
+          type: number
+          description: How far this standby node is behind; at the active site, the best standby node. Absent if unknown
+        problem:
+          type: string
+          description: Why the log is not being copied; absent if it is
+        other:
+          type: array
+          description: The nodes of the other site, as they have last reported
+          items:
+            type: object
+            required: [url]
+            properties:
+              url:
+                type: string
+                format: uri
+                description: The node
+              role: { $ref: "#/components/schemas/SiteRole" }
+              committed:
+                type: integer
+                format: int64
+                description: Its committed offset
+              lagSeconds:
+                type: number
+                description: How far that standby node is behind; absent if unknown
+              problem:
+                type: string
+                description: Why it does not answer, or is unfit
+
+    SiteRole:
+      type: string
+      description: FENCED was active and follows no other site yet; an EMPTY node has no log
+      enum: [ACTIVE, STANDBY, FENCED, EMPTY]
+
+    SiteCommand:
+      type: object
+      required: [action]
+      additionalProperties: false
+      properties:
+        action:
+          type: string
+          description: What this site does
+          enum: [switch, takeover, fence, rejoin]
+        force:
+          type: boolean
+          description: Takes over although the other site answers, or no copy has caught up
+        dryRun:
+          type: boolean
+          description: Only shows the fork that a takeover would make
+
+    SiteChanged:
+      type: object
+      required: [changed, logId, nodes, silent]
+      properties:
+        changed:
+          type: boolean
+          description: False in a dry run, or if the site had that role already
+        logId:
+          type: string
+          format: uuid
+          description: The log of this site
+        fork:
+          type: object
+          description: The log's last fork, or the one that a takeover would make; absent for none
+          required: [logId, offset]
+          properties:
+            logId:
+              type: string
+              format: uuid
+              description: The parent
+            offset:
+              type: integer
+              format: int64
+              description: Both logs have the entries below this offset
+            lastAt:
+              type: string
+              format: date-time
+              description: The time of the last of them; absent if it is trimmed
+        nodes:
+          type: array
+          description: The nodes of this site that have answered
+          items:
+            type: object
+            required: [url, saved]
+            properties:
+              url:
+                type: string
+                format: uri
+                description: The node
+              saved:
+                type: array
+                description: The paths of its backups of entries beyond a fork
+                items: { type: string }
+        silent:
+          type: array
+          description: The other nodes of this site
+          items: { type: string, format: uri }
 
     Rules:
       type: object
@@ -3170,6 +3310,7 @@ components:
             - urn:replicated-log:problem:cannot-trim
             - urn:replicated-log:problem:cannot-erase
             - urn:replicated-log:problem:cannot-change-rules
+            - urn:replicated-log:problem:cannot-change-site
             - urn:replicated-log:problem:nothing-to-erase
             - urn:replicated-log:problem:cannot-change-consumer
             - urn:replicated-log:problem:key-forgotten
@@ -3191,6 +3332,7 @@ components:
             - urn:replicated-log:problem:stopping
             - urn:replicated-log:problem:not-ready
             - urn:replicated-log:problem:primary-unknown
+            - urn:replicated-log:problem:standby
             - urn:replicated-log:problem:outcome-unknown
             - urn:replicated-log:problem:log-full
             - urn:replicated-log:problem:other
@@ -3230,6 +3372,9 @@ components:
         logId:
           type: string
           description: With log-replaced, the id of the current log
+        active:
+          type: string
+          description: With standby, the URLs of the other site's nodes, comma-separated
         lostFrom:
           type: integer
           format: int64

@@ -62,6 +62,8 @@ import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.secondary.VoteLifetime;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfig.Failover;
+import io.replicatedlog.sites.Site;
+import io.replicatedlog.sites.SiteParts;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.IndexLimits;
@@ -97,6 +99,7 @@ import java.util.stream.Stream;
  *                                    └───────► replication ─► the other nodes
  * as a secondary:    batches ─► replica ─► storage
  * elections:         vote requests ─► replica, leadership ─► the other nodes
+ * as a standby:      site ─► the other site's committed records ─► replica ─► storage
  * clients that read: logReads() ─► the whole log, or a stream ─► storage
  * </pre>
  *
@@ -134,6 +137,7 @@ public final class ReplicatedLogNode {
     private final RulesWriter rulesWriter;
     private final RuleRequests ruleRequests;
     private final RuleUpkeep ruleUpkeep;
+    private final Site site;
     private final Runtime runtime;
     private final ReadOnlyMode readOnlyMode;
     private final NodeConfig config;
@@ -376,6 +380,7 @@ public final class ReplicatedLogNode {
                 streams::isIndexBuilding);
         linearizableReads = new LinearizableReads(
                 self,
+                config.sites(),
                 config.requestTimeoutMs(),
                 leadership::primary,
                 confirmations,
@@ -422,6 +427,34 @@ public final class ReplicatedLogNode {
                 new Retention.Rules(rulesWriter::see, confirmations::ofEpoch, rulesWriter::clearBefore),
                 guards,
                 runtime.threads().disk());
+        site = newSite(members, liveness, connections);
+    }
+
+    private Site newSite(MemberRules members, Liveness liveness, Connections connections) {
+        return new Site(new SiteParts(
+                self,
+                config.sites(),
+                storage,
+                replica,
+                primaryLog,
+                leadership,
+                linearizableReads,
+                shown,
+                streams,
+                ages,
+                rulesWriter,
+                members,
+                liveness,
+                connections::peer,
+                this::moved,
+                new SiteParts.Environment(
+                        runtime.threads().calls(),
+                        runtime.threads().disk(),
+                        runtime.scheduler(),
+                        runtime.clock(),
+                        runtime.logIds()),
+                runtime.keysMs(),
+                bounds.maxBatchBytes()));
     }
 
     /** Reads them at once, so that no request finds a revoked token valid. */
@@ -430,7 +463,7 @@ public final class ReplicatedLogNode {
                 new LoggedRules.Source(
                         storage.log(),
                         storage.committed()::get,
-                        primaryLog::logId,
+                        () -> storage.identity().load().firstLogId(),
                         config.storage().rules().rules(),
                         stores::revoked),
                 storage.note("rules"));
@@ -447,7 +480,7 @@ public final class ReplicatedLogNode {
                 new MeasuredAges.Source(
                         storage.log(),
                         storage.committed()::get,
-                        () -> storage.identity().load().currentEpoch().map(Epoch::logId)),
+                        () -> storage.identity().load().logId()),
                 storage.note(AgesFile.NAME),
                 former.map(storage::note).toList(),
                 runtime.clock());
@@ -458,7 +491,7 @@ public final class ReplicatedLogNode {
         return new NamedStreams(
                 new NamedStreams.Source(
                         shown,
-                        () -> identity.load().currentEpoch().map(Epoch::logId),
+                        () -> identity.load().firstLogId(),
                         () -> identity.load().recordVersion() > 1),
                 stores.streamIndex(),
                 stores.indexLimits(),
@@ -481,6 +514,11 @@ public final class ReplicatedLogNode {
                     @Override
                     public void emptied() {
                         leadership().emptied();
+                    }
+
+                    @Override
+                    public void turns() {
+                        leadership().turns();
                     }
 
                     @Override
@@ -619,6 +657,7 @@ public final class ReplicatedLogNode {
                 new ElectionSettings(
                         self,
                         config.members().isEmpty() ? Optional.empty() : Optional.of(Members.of(config.members())),
+                        config.sites(),
                         config.createsLog(),
                         config.forbidsEmptyLog(),
                         config.failover() == Failover.NONE,
@@ -655,6 +694,7 @@ public final class ReplicatedLogNode {
     /** Takes part in the cluster from now on; called once. */
     public void start() {
         leadership.start();
+        site.start();
         runtime.scheduler()
                 .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         repeatOnDisk(runtime.keysMs(), this::measureAges);
@@ -754,12 +794,14 @@ public final class ReplicatedLogNode {
         erasures.eraseLateCopies();
         rules.follow();
         ruleUpkeep.run();
+        site.follow();
     }
 
     private void established(Epoch currentEpoch) {
         storage.divergence().ended();
         readiness.leads();
         leadership.onEstablished(currentEpoch);
+        site.callAll();
         if (!config.storage().rules().rules().isEmpty()) {
             runtime.threads().disk().execute(ruleUpkeep::run);
         }
@@ -838,6 +880,16 @@ public final class ReplicatedLogNode {
     /** The role of this node, and who leads. */
     public Leadership leadership() {
         return leadership;
+    }
+
+    /** This node's part in two sites. */
+    public Site site() {
+        return site;
+    }
+
+    /** Returns whether new entries can reach this node, from its primary or from the other site. */
+    public boolean getsEntries() {
+        return leadership.getsEntries() || site.isUpToDate();
     }
 
     /** Decides whether clients may be sent to this node. */

@@ -40,7 +40,8 @@ class ArchitectureTest {
                 retention: aging fatal policy primary protocol reading runtime streams summaries
                 erasure: aging fatal policy primary reading runtime storage streams summaries time
                 election: fatal heartbeat primary protocol reading runtime secondary speed storage time
-                .: aging election erasure heartbeat idempotency policy primary protocol reading retention runtime secondary settings storage streams summaries time tracing
+                sites: aging election fatal heartbeat policy primary protocol reading runtime secondary storage streams time
+                .: aging election erasure heartbeat idempotency policy primary protocol reading retention runtime secondary settings sites storage streams summaries time tracing
                 """);
     }
 

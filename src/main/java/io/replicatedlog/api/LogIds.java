@@ -64,6 +64,7 @@ public class LogIds implements ContainerRequestFilter {
     private Instance<NodeConfig> configs;
 
     private volatile IdentityStore identity;
+    private volatile NodeConfig config;
 
     @Context
     private HttpServletResponse response;
@@ -72,7 +73,7 @@ public class LogIds implements ContainerRequestFilter {
     public void filter(ContainerRequestContext request) {
         // Set on the servlet's response, to which server-sent events are written.
         present().ifPresentOrElse(id -> response.setHeader(HEADER, id.toString()), this::refuseIfLogIsMissing);
-        if (FirstCopy.isUnfinishedAt(identity.load())) { // a part would pass for the whole log
+        if (FirstCopy.isUnfinishedAt(identity.load(), config.sites())) { // a part would pass for the whole log
             throw new BadRequestProblem(ProblemType.NOT_READY, FirstCopy.NOT_READY);
         }
         String header = request.getHeaderString(HEADER);
@@ -91,7 +92,7 @@ public class LogIds implements ContainerRequestFilter {
 
     /** With this setting, a log is known to exist elsewhere. An empty answer would say that its streams are empty. */
     private void refuseIfLogIsMissing() {
-        if (configs.get().forbidsEmptyLog()) {
+        if (config.forbidsEmptyLog()) {
             throw new BadRequestProblem(
                     ProblemType.NOT_READY,
                     "This node has no log, and " + NodeConfig.NO_NEW_LOG + " forbids a new one; read at another node");
@@ -154,6 +155,7 @@ public class LogIds implements ContainerRequestFilter {
 
     private Optional<UUID> present() {
         if (identity == null) {
+            config = configs.get();
             identity = identities.get();
         }
         return identity.load().currentEpoch().map(Epoch::logId);

@@ -9,6 +9,7 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Problem.Appended;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
@@ -24,6 +25,7 @@ import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.reading.WrongLogException;
 import io.replicatedlog.retention.TooYoungException;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.StandbyException;
 import io.replicatedlog.streams.IndexBehindException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.container.ResourceInfo;
@@ -38,6 +40,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 
 /**
  * Maps exceptions of resources to problem documents. Unexpected exceptions are logged with an incident id, and the
@@ -63,6 +66,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             on(
                     NotConfirmedException.class,
                     not -> Problem.of(ProblemType.PRIMARY_UNKNOWN, not.getMessage() + "; read again in a moment")),
+            on(StandbyException.class, ProblemMapper::standby),
             on(EndMovedException.class, ProblemMapper::endMoved),
             on(
                     StreamMovedException.class,
@@ -157,6 +161,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             case CANNOT_TRIM -> ProblemType.CANNOT_TRIM;
             case CANNOT_ERASE -> ProblemType.CANNOT_ERASE;
             case CANNOT_CHANGE_RULES -> ProblemType.CANNOT_CHANGE_RULES;
+            case CANNOT_CHANGE_SITE -> ProblemType.CANNOT_CHANGE_SITE;
             case NOTHING_TO_ERASE -> ProblemType.NOTHING_TO_ERASE;
             case NO_SUCH_CONSUMER -> ProblemType.NO_SUCH_CONSUMER;
             case CANNOT_CHANGE_CONSUMER -> ProblemType.CANNOT_CHANGE_CONSUMER;
@@ -193,6 +198,11 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
         return other.lost()
                 .map(lost -> problem.with("lostFrom", lost.from()).with("lostBefore", lost.before()))
                 .orElse(problem);
+    }
+
+    private static Problem standby(StandbyException standby) {
+        return Problem.of(ProblemType.STANDBY, standby.getMessage())
+                .with("active", standby.active().stream().map(Member::toString).collect(Collectors.joining(",")));
     }
 
     private static Problem endMoved(EndMovedException moved) {

@@ -20,6 +20,8 @@ import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
+import io.replicatedlog.protocol.SiteCall;
+import io.replicatedlog.protocol.SiteReport;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
@@ -346,6 +348,11 @@ final class ChannelPeer implements Peer {
             report("no channel: " + cause, "");
         }
         ended.close();
+    }
+
+    @Override
+    public CompletionStage<SiteReport> site(SiteCall call) {
+        return single.site(call);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -27,6 +28,7 @@ import java.util.UUID;
  * 49  uint8   the newest version of records that the node reads
  * 50  int32   storeMs and fsyncMs of {@link NodeTimes}
  * 58  int32   0 and -1
+ * 66  int32   turn of the members' version; left out if it is 0
  * </pre>
  */
 public final class Frames {
@@ -71,7 +73,7 @@ public final class Frames {
     static byte[] of(Acknowledgement answer) {
         Members.Version members = answer.members().orElse(WITHOUT_MEMBERS);
         NodeTimes times = answer.times();
-        return ByteBuffer.allocate(ACKNOWLEDGEMENT_BYTES)
+        byte[] frame = ByteBuffer.allocate(ACKNOWLEDGEMENT_BYTES + Integer.BYTES)
                 .putLong(answer.node().getMostSignificantBits())
                 .putLong(answer.node().getLeastSignificantBits())
                 .putLong(answer.end())
@@ -84,7 +86,9 @@ public final class Frames {
                 .putInt(times.fsyncMs())
                 .putInt(0)
                 .putInt(-1)
+                .putInt(members.turn())
                 .array();
+        return members.turn() > 0 ? frame : Arrays.copyOf(frame, ACKNOWLEDGEMENT_BYTES);
     }
 
     static Acknowledgement acknowledgement(byte[] frame) throws IOException {
@@ -92,11 +96,13 @@ public final class Frames {
             throw new IOException("An acknowledgement has only " + frame.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(frame);
+        int turn = frame.length < ACKNOWLEDGEMENT_BYTES + Integer.BYTES ? 0 : in.getInt(ACKNOWLEDGEMENT_BYTES);
         return new Acknowledgement(
                 new UUID(in.getLong(), in.getLong()),
                 in.getLong(),
                 in.getLong(),
-                Optional.of(new Members.Version(in.getLong(), in.getLong())).filter(version -> version.epoch() >= 0),
+                Optional.of(new Members.Version(turn, in.getLong(), in.getLong()))
+                        .filter(version -> version.epoch() >= 0),
                 new NodeTimes(in.position(TIMES_AT).getInt(), in.getInt()));
     }
 }

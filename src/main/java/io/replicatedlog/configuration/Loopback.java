@@ -1,5 +1,6 @@
 package io.replicatedlog.configuration;
 
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.Settings;
@@ -39,6 +40,10 @@ public final class Loopback {
                 });
         check(config, "replicatedlog.advertised-url", List.of(config.url()));
         check(config, "A member's URL", config.members());
+        check(
+                config,
+                "replicatedlog.other-site",
+                config.sites().other().stream().map(Member::url).toList());
     }
 
     /**

@@ -136,7 +136,8 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
             headers.put(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
         }
         // No Retry-After if the outcome of an append is unknown: a retry may store the messages twice.
-        if ((status == 429 || status == 503) && appended != Appended.UNKNOWN) {
+        // None at a standby site either, which a client must be free to ask again as soon as a switch has happened.
+        if ((status == 429 || status == 503) && appended != Appended.UNKNOWN && type != ProblemType.STANDBY) {
             headers.put(HttpHeaders.RETRY_AFTER, String.valueOf(RETRY_AFTER_S));
         }
         return headers;

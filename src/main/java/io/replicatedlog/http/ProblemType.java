@@ -31,6 +31,7 @@ public enum ProblemType {
     CANNOT_TRIM(409, "The entries must not be trimmed"),
     CANNOT_ERASE(409, "The erasure is not possible"),
     CANNOT_CHANGE_RULES(409, "The rules cannot be changed in this way"),
+    CANNOT_CHANGE_SITE(409, "The sites cannot be changed in this way"),
     NOTHING_TO_ERASE(409, "The selection has no message"),
     CANNOT_CHANGE_CONSUMER(409, "The consumer cannot be changed in this way"),
     KEY_FORGOTTEN(409, "The Idempotency-Key may have been forgotten"),
@@ -52,6 +53,7 @@ public enum ProblemType {
     STOPPING(503, "The node is shutting down"),
     NOT_READY(503, "The node is not ready for clients"),
     PRIMARY_UNKNOWN(503, "The primary is unknown"),
+    STANDBY(503, "The primary is at another site"),
     OUTCOME_UNKNOWN(503, "The outcome of the append is unknown"),
     LOG_FULL(507, "The log is full"),
     OTHER(0, "The request was refused");

@@ -132,11 +132,12 @@ public class NodeStartup {
         DirectBuffers.watch(threads);
     }
 
-    /** The stored members with their learners, or the configured ones until this node has a list. */
+    /** The stored members with their learners, or the configured ones until this node has a list, and the other site. */
     private static List<URI> otherMembers(ReplicatedLogNode node, NodeConfig config) {
         Members members = node.storage().identity().load().members().orElseGet(() -> Members.of(config.members()));
-        return members.receivers(new Member(config.url())).stream()
+        return Stream.concat(members.receivers(new Member(config.url())).stream(), config.sites().other().stream())
                 .map(Member::url)
+                .distinct()
                 .toList();
     }
 

@@ -210,6 +210,19 @@ public class StateGauges {
                 "replicatedlog.quorum.healthy",
                 "Number of nodes that follow the primary and answer heartbeats, including the primary",
                 () -> 1 + replication.followers());
+        gauge(
+                "replicatedlog.standby",
+                "1 while this node's site is a standby, or is fenced",
+                () -> config.sites().isStandby(identity.load()) ? 1 : 0);
+        gauge(
+                "replicatedlog.standby.lag.seconds",
+                "How far this standby node is behind, or else the best standby node; +Inf if unknown, NaN without another site",
+                () -> node.site()
+                        .state()
+                        .map(state -> state.lagMs().isPresent()
+                                ? state.lagMs().getAsLong() / 1000.0
+                                : Double.POSITIVE_INFINITY)
+                        .orElse(Double.NaN));
         registerSecondaries();
         threads.every(MEMBERS_PERIOD_MS, this::registerSecondaries);
     }
@@ -227,7 +240,10 @@ public class StateGauges {
     }
 
     private Members members() {
-        return identity.load().members().orElseGet(() -> Members.of(config.members()));
+        return identity.load()
+                .members()
+                .filter(stored -> !config.sites().isElsewhere(stored))
+                .orElseGet(() -> Members.of(config.members()));
     }
 
     private int nodes() {

@@ -150,6 +150,17 @@ public interface PeerClient extends AutoCloseable {
     String ages(
             @QueryParam("log") UUID log, @QueryParam("end") long end, @QueryParam("previousEpoch") long previousEpoch);
 
+    /**
+     * Exchanges reports about the sites.
+     *
+     * @throws jakarta.ws.rs.WebApplicationException if the status is an error; the caller closes its response
+     */
+    @POST
+    @Path("/site")
+    @Consumes(MediaType.APPLICATION_JSON)
+    @Timeout
+    JsonObject site(JsonObject call);
+
     @Override
     void close();
 }

@@ -15,6 +15,9 @@ import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PingJson;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
+import io.replicatedlog.protocol.SiteCall;
+import io.replicatedlog.protocol.SiteJson;
+import io.replicatedlog.protocol.SiteReport;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.settings.NodeConfig;
@@ -113,6 +116,12 @@ public final class PeerConnection implements Peer, AutoCloseable {
         } catch (CorruptRecordException e) {
             throw new NotAcknowledgedException("damaged records in the answer: " + e.getMessage(), false);
         }
+    }
+
+    @Override
+    public CompletionStage<SiteReport> site(SiteCall call) {
+        JsonObject json = SiteJson.write(call);
+        return complete(SiteJson.report(Tracing.untraced(() -> call(() -> client.site(json)))));
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.sites.Site;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.threads.NodeThreads;
@@ -122,6 +123,12 @@ class NodeParts {
     @Singleton
     LinearizableReads reads() {
         return node.linearizableReads();
+    }
+
+    @Produces
+    @Singleton
+    Site site() {
+        return node.site();
     }
 
     @Produces

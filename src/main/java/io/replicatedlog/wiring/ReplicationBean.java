@@ -248,7 +248,7 @@ public class ReplicationBean {
 
     private void noteContact() {
         Optional<Members> led = node.primaryLog().members(); // empty unless this node is the primary
-        if (node.leadership().getsEntries()) {
+        if (node.getsEntries()) {
             led.ifPresentOrElse(
                     members -> lastContact.leads(
                             members.without(new Member(config.url())),

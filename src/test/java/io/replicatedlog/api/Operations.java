@@ -36,6 +36,7 @@ final class Operations {
             "POST /api/v1/internal/replicate " + Batch.MEDIA_TYPE,
             "GET /api/v1/internal/records ",
             "GET /api/v1/internal/committed ",
+            "POST /api/v1/internal/site application/json",
             "GET /api/v1/internal/ages ");
 
     /** The path of the testing API, which is hidden from clients unless it is enabled. */
@@ -56,7 +57,7 @@ final class Operations {
             HEAD /api/v1/streams/{name}: INVALID_STREAM STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
             GET /api/v1/backup: NOT_FOUND BEYOND_COMMITTED TRIMMED STORAGE_FAILED TOO_MANY_READERS PRIMARY_UNKNOWN
             GET /api/v1/ages: NOT_FOUND STORAGE_FAILED
-            GET /api/v1/history: PRIMARY_UNKNOWN
+            GET /api/v1/history: PRIMARY_UNKNOWN STANDBY
             POST /api/v1/backup/result: NOT_FOUND STORAGE_FAILED
             GET /api/v1/messages: TOO_MANY_READERS STORAGE_FAILED TRIMMED PRIMARY_UNKNOWN
             GET /api/v1/entries: STORAGE_FAILED TRIMMED TOO_MANY_READERS PRIMARY_UNKNOWN
@@ -82,6 +83,7 @@ final class Operations {
             POST /api/v1/consumers/{name}/rewind: INVALID_STREAM NO_SUCH_CONSUMER CANNOT_CHANGE_CONSUMER TOO_MANY_WAITING \
                 READ_ONLY PRIMARY_UNKNOWN OUTCOME_UNKNOWN LOG_FULL
             POST /api/v1/consumers/{name}/errors: INVALID_STREAM READ_ONLY PRIMARY_UNKNOWN OUTCOME_UNKNOWN
+            POST /api/v1/site: CANNOT_CHANGE_SITE STORAGE_FAILED OUTCOME_UNKNOWN
             GET /api/v1/ready: NOT_READY
             GET /api/v1/cluster/primary: PRIMARY_UNKNOWN
             POST /api/v1/cluster/primary: NOT_FOUND CANNOT_LEAD READ_ONLY TOO_MANY_WAITING PRIMARY_UNKNOWN OUTCOME_UNKNOWN

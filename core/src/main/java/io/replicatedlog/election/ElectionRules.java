@@ -565,6 +565,19 @@ final class ElectionRules {
         yieldBelow(Long.MAX_VALUE);
     }
 
+    /** No primary exists that could call first, so a member with the whole log stands in its turn. */
+    void turned() {
+        if (hasPrimary() || step.isPrimary() || candidacy().isPresent()) {
+            return;
+        }
+        report.secondary("this site has become the active one, and has no primary yet");
+        if (FirstCopy.isFinished(step.node().identity().matched())) {
+            state = new Following();
+            timer.restart(timer.turnMs());
+            step.tickAfter(timer.turnMs());
+        }
+    }
+
     private void yieldBelow(long epoch) {
         giveUpBelow(epoch);
         forgetPrimary();

@@ -2,6 +2,7 @@ package io.replicatedlog.election;
 
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Sites;
 import java.util.Optional;
 
 /**
@@ -9,6 +10,7 @@ import java.util.Optional;
  *
  * @param self the URL of this node
  * @param configured the configured members; empty if there are none
+ * @param sites tell a standby node from one that is not a member by mistake
  * @param createsLog whether this node may create a log where no member has one
  * @param forbidsEmptyLog whether such a log must begin with restored entries
  * @param isFixed whether only the node that creates the log can be the primary: nodes that forget their votes must not vote
@@ -21,6 +23,7 @@ import java.util.Optional;
 public record ElectionSettings(
         Member self,
         Optional<Members> configured,
+        Sites sites,
         boolean createsLog,
         boolean forbidsEmptyLog,
         boolean isFixed,

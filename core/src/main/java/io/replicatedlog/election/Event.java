@@ -47,8 +47,11 @@ sealed interface Event {
 
     record VotedForAnother(long epoch, Optional<UUID> candidate) implements Interruption {}
 
-    /** The log was replaced by an empty one. */
+    /** The log was replaced by an empty one, or is about to change its site. */
     record Emptied() implements Interruption {}
+
+    /** The log has changed its site, or this node has received the rest of it from the old one. */
+    record Turned() implements Event {}
 
     /** @param higherEpoch for which a secondary has rejected this primary; 0 if its epoch has ended for another reason */
     record SteppedDown(long higherEpoch) implements Event {}

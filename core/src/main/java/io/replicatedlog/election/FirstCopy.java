@@ -3,6 +3,7 @@ package io.replicatedlog.election;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Sites;
 
 /**
  * The rule that protects restored entries. A log can begin with entries that only its first primary holds, although they count as
@@ -27,6 +28,11 @@ public final class FirstCopy {
     /** Returns whether a member has heard from a primary, and lacks entries that it has never had. A resync after a loss is not meant. */
     public static boolean isUnfinishedAt(Identity node) {
         return node.isComplete() && node.primary().isPresent() && !isFinished(node.matched());
+    }
+
+    /** As {@link #isUnfinishedAt(Identity)}, or a standby node has not caught up since it was empty or overtaken by a trim. */
+    public static boolean isUnfinishedAt(Identity node, Sites sites) {
+        return isUnfinishedAt(node) || !node.isComplete() && sites.isStandby(node);
     }
 
     /** Why no node can lead while all copies are unfinished, and what an operator can do. */

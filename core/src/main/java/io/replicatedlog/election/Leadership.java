@@ -194,6 +194,21 @@ public final class Leadership implements Replica.Listener {
         loop.disk().stepDownBelow(Long.MAX_VALUE, "The log of this node was replaced");
     }
 
+    @Override
+    public void turns() {
+        loop.post(new Event.Emptied());
+        loop.disk()
+                .resign(
+                        Long.MAX_VALUE,
+                        "The log moved to another site while this append waited",
+                        "the log has changed its site");
+    }
+
+    /** The change that followed {@link #turns} is stored, or this node has the whole log of its turn now. */
+    public void turned() {
+        loop.post(new Event.Turned());
+    }
+
     /** Enough secondaries follow this node's epoch. {@link Replication#acknowledged} finds that out after an answer. */
     public void onEstablished(Epoch currentEpoch) {
         loop.post(new Event.Established(currentEpoch));
@@ -250,6 +265,7 @@ public final class Leadership implements Replica.Listener {
                     return new Event.PrimarySuspected(true, checked);
                 })
                 .thenCompose(_ -> {
+                    parts.replica().noticeTurn(request.logId(), request.members());
                     request.known().ifPresent(parts.replica()::learn); // stores only that this disk has lost entries
                     LogPosition own = requireMember(request.url(), request.logId(), request.members());
                     return loop.<LogPosition>ask(reply -> new Event.PreVoteRequested(request, own, reply));

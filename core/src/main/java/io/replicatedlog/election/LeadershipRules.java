@@ -64,6 +64,7 @@ final class LeadershipRules {
             case Event.Heartbeat heartbeat -> elections.heartbeat(heartbeat);
             case Event.VotedForAnother vote -> elections.votedForAnother(vote.epoch(), vote.candidate());
             case Event.Emptied _ -> elections.emptied();
+            case Event.Turned _ -> elections.turned();
             case Event.SteppedDown(long higherEpoch) -> elections.steppedDown(higherEpoch);
 
             case Event.PositionRead(var own) -> elections.positionRead(own);

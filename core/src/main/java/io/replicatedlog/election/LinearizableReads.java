@@ -6,6 +6,7 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Sites;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.NotConfirmedException;
@@ -14,6 +15,7 @@ import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.runtime.StandbyException;
 import io.replicatedlog.time.Scheduler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +37,7 @@ public final class LinearizableReads {
     private static final long MATCH_PERIOD_MS = 5;
 
     private final Member self;
+    private final Sites sites;
     private final long timeoutMs;
     private final Supplier<Optional<Member>> currentPrimary;
     private final Confirmations confirmations;
@@ -57,6 +60,7 @@ public final class LinearizableReads {
      */
     public LinearizableReads(
             Member self,
+            Sites sites,
             long timeoutMs,
             Supplier<Optional<Member>> currentPrimary,
             Confirmations confirmations,
@@ -66,6 +70,7 @@ public final class LinearizableReads {
             Executor executor,
             Scheduler scheduler) {
         this.self = self;
+        this.sites = sites;
         this.timeoutMs = timeoutMs;
         this.currentPrimary = currentPrimary;
         this.confirmations = confirmations;
@@ -84,6 +89,10 @@ public final class LinearizableReads {
      * @throws TooManyReadersException if the limit of waiting readers is reached
      */
     public CompletionStage<Void> await() {
+        Optional<StandbyException> elsewhere = StandbyException.at(identity.load(), sites);
+        if (elsewhere.isPresent()) {
+            return CompletableFuture.failedFuture(elsewhere.get());
+        }
         CompletableFuture<Void> place = readers.reserve();
         CompletableFuture<Void> shown = new CompletableFuture<>();
         Runnable deadline = scheduler.after(

@@ -1,6 +1,8 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Divergence;
@@ -67,6 +69,26 @@ public final class MemberReadiness {
         if (divergence.cause().isPresent()) {
             return divergence.cause();
         }
+        Optional<String> behind = leadership.membership().isStandby() ? obstacleOfStandby() : obstacleOfMember();
+        if (behind.isPresent()) {
+            return behind;
+        }
+        if (!hasBeenReady && isIndexBuilding.getAsBoolean()) {
+            return Optional.of("This node is building its index of streams");
+        }
+        hasBeenReady = true;
+        return Optional.empty();
+    }
+
+    private Optional<String> obstacleOfStandby() {
+        Identity own = identity.load();
+        if (own.members().filter(Members::isFenced).isPresent()) {
+            return Optional.of("This site is fenced");
+        }
+        return own.isComplete() ? Optional.empty() : Optional.of(FirstCopy.NOT_READY);
+    }
+
+    private Optional<String> obstacleOfMember() {
         if (!leadership.membership().isMember()) {
             return Optional.of("This node is not a member of a log");
         }
@@ -77,13 +99,6 @@ public final class MemberReadiness {
             return Optional.of(FirstCopy.NOT_READY);
         }
         boolean isReady = hasLed || replica.hasCaughtUp() || leadership.withoutSignOfPrimaryMs() >= WITHOUT_PRIMARY_MS;
-        if (!isReady) {
-            return Optional.of("This node has not caught up with a primary since its start");
-        }
-        if (!hasBeenReady && isIndexBuilding.getAsBoolean()) {
-            return Optional.of("This node is building its index of streams");
-        }
-        hasBeenReady = true;
-        return Optional.empty();
+        return isReady ? Optional.empty() : Optional.of("This node has not caught up with a primary since its start");
     }
 }

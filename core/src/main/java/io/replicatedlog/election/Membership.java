@@ -6,6 +6,7 @@ import io.replicatedlog.election.MemberChanges.Standing;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Sites;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.NodeReport;
@@ -41,6 +42,7 @@ public final class Membership {
 
     private final Member self;
     private final Optional<Members> configured;
+    private final Sites sites;
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
 
@@ -77,6 +79,7 @@ public final class Membership {
         this.introduction = introduction;
         this.self = settings.self();
         this.configured = settings.configured();
+        this.sites = settings.sites();
         this.parts = parts;
         this.environment = environment;
         this.timeoutMs = 2 * settings.timeoutMs();
@@ -86,7 +89,10 @@ public final class Membership {
 
     /** The newest known list; without one, the configured members. */
     Optional<Members> members() {
-        return parts.identity().load().newest(reported).or(() -> configured);
+        Identity own = parts.identity().load();
+        // A node enters another turn only together with its position, which it must not take along.
+        return own.newest(reported.filter(list -> own.members().isEmpty() || list.turn() == own.turn()))
+                .or(() -> configured);
     }
 
     /** The other members and the learners. */
@@ -101,8 +107,16 @@ public final class Membership {
                 .isPresent();
     }
 
+    /** Returns whether the members are at another site, or this one is fenced. */
+    boolean isStandby() {
+        return sites.isStandby(parts.identity().load());
+    }
+
     /** The reason why this node is not a member or learner; empty if it is one, or if that is unknown. */
     public Optional<String> exclusion() {
+        if (isStandby()) {
+            return members().map(known -> known.isFenced() ? "this site is fenced" : "this site is a standby");
+        }
         return members()
                 .filter(members -> members.isNewerThan(Members.NONE))
                 .filter(members -> !members.isMemberOrLearner(self))
@@ -120,7 +134,7 @@ public final class Membership {
     void followOwnAddress() {
         Identity own = parts.identity().load();
         boolean isAlone = configured.map(Members::list).equals(Optional.of(List.of(self)));
-        if (isAlone && own.isSoleMember() && exclusion().isPresent()) {
+        if (isAlone && !isStandby() && own.isSoleMember() && exclusion().isPresent()) {
             Members before = own.members().orElseThrow();
             parts.identity().update(known -> known.changed(before.movedTo(self, known.node())));
             LOG.info("The only member has moved from " + before.list().get(0) + " to " + self);
@@ -128,7 +142,7 @@ public final class Membership {
     }
 
     void logExclusion() {
-        exclusion().ifPresent(why -> LOG.warning("Read-only: " + why));
+        exclusion().filter(_ -> !isStandby()).ifPresent(why -> LOG.warning("Read-only: " + why));
     }
 
     /** The changes of the members until now. */
@@ -149,7 +163,7 @@ public final class Membership {
     void recordChanges() {
         Optional<Members> stored = parts.identity().load().members();
         boolean hasChanged = false;
-        if (stored.isPresent()) {
+        if (stored.isPresent() && !isStandby()) {
             for (MemberChanges.Change change : addChanges(stored.get())) {
                 if (change.node().equals(self)) {
                     hasChanged = true;
@@ -165,7 +179,7 @@ public final class Membership {
 
     /** @return the changes since the last call; empty for the first list */
     private synchronized List<MemberChanges.Change> addChanges(Members now) {
-        List<MemberChanges.Change> found = recorded == null
+        List<MemberChanges.Change> found = recorded == null || recorded.turn() != now.turn()
                 ? List.of()
                 : MemberChanges.between(recorded, now, environment.clock().wallClockMs());
         recorded = now;
@@ -189,7 +203,9 @@ public final class Membership {
                                 .equals(own.currentEpoch().get().logId()))
                         .isPresent();
         boolean isNewer = isOfOwnLog
-                && refused.members().isPresent()
+                && refused.members()
+                        .filter(theirs -> own.members().isEmpty() || theirs.turn() == own.turn())
+                        .isPresent()
                 && members()
                         .filter(known -> !refused.members().get().isNewerThan(known))
                         .isEmpty();

@@ -222,7 +222,9 @@ final class VoteTally {
                 && voters.isFixed()
                 && usable.size() == voters.others().size();
         missing = haveAllVoted ? 0 : missing;
-        boolean isAlone = voters.others().isEmpty();
+        // A lone member that has never matched its turn may lack entries that the other site has.
+        boolean isAlone =
+                voters.others().isEmpty() && (voters.members().turn() == 0 || FirstCopy.isFinished(own.matched()));
         boolean isForced = missing > 0 && (isAlone || isSufficient(usable.size()));
         if (missing > 0 && !isForced) {
             String otherLogs = summary.ofOtherLogsThan(log);

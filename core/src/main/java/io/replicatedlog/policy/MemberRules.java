@@ -30,7 +30,7 @@ public record MemberRules(Member self, PrimaryLog primary, Function<Member, Opti
     }
 
     /** Why a rule might not bind every node. Once the log has rules, the members are known to have obeyed them. */
-    Optional<String> obstacleToAny(RuleBook book) {
+    public Optional<String> obstacleToAny(RuleBook book) {
         return others().stream()
                 .flatMap(member -> reports
                         .apply(member)

@@ -29,7 +29,7 @@ public record RulesWriter(LoggedRules rules, AppendIntake intake) {
     }
 
     /** @return completes with the offset of the entry, once it is committed */
-    CompletionStage<Long> append(Seen seen, RulesEntry entry, String writer) {
+    public CompletionStage<Long> append(Seen seen, RulesEntry entry, String writer) {
         return append(seen, entry, writer, TIMEOUT_MS).outcome().thenApply(outcome -> {
             if (!outcome.satisfied()) {
                 throw InDoubtException.ofRules(outcome.offset());

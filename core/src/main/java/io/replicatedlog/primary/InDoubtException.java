@@ -34,6 +34,11 @@ public final class InDoubtException extends ReplicatedLogException {
                 + " in time; it may still take effect, and can be repeated");
     }
 
+    /** @param state why the command has not finished */
+    public static InDoubtException ofSite(String state) {
+        return new InDoubtException("The command has not finished, and may still take effect; repeat it. " + state);
+    }
+
     public static InDoubtException ofMembers() {
         return new InDoubtException(
                 "The primary stepped down during the change of the members, which may or may not hold; repeat the request");

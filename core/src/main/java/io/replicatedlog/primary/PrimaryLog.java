@@ -1,5 +1,7 @@
 package io.replicatedlog.primary;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.idempotency.EarlierAppend;
 import io.replicatedlog.idempotency.KeyedAppend;
@@ -21,6 +23,7 @@ import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.rulebook.RulesEntry;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.streams.NamedStreams;
@@ -55,6 +58,8 @@ public final class PrimaryLog {
     /** A timestamp that is further ahead of this node's clock is taken for wrong. */
     private static final long MAX_AHEAD_MS = 3_600_000;
 
+    private static final String HANDED_OVER = "The log is being switched to the other site";
+
     private final Log log;
     private final IdentityStore identity;
     private final Settings settings;
@@ -86,6 +91,9 @@ public final class PrimaryLog {
 
     /** The offset after the last change of the rules in this epoch; 0 for none. Guarded by the monitor. */
     private long rulesEnd;
+
+    /** Set while the last entry hands the log over to another site, which may be appending already. Guarded by the monitor. */
+    private boolean isHandedOver;
 
     /** Set when the node stops; no append or read is accepted afterwards. Guarded by the monitor. */
     private boolean closed;
@@ -131,7 +139,7 @@ public final class PrimaryLog {
         this.settings = settings;
         this.tails = new StreamTails(streams, settings.maxStreams());
         this.clock = clock;
-        this.keys = new UsedKeys(log, pending::committed, this::logId, keyIndex, clock);
+        this.keys = new UsedKeys(log, pending::committed, () -> identity.load().firstLogId(), keyIndex, clock);
     }
 
     // --- Appends
@@ -196,7 +204,7 @@ public final class PrimaryLog {
                 ? Optional.empty()
                 : Optional.of(keys.lookUp(new KeyedAppend(
                         append.key(),
-                        append.since(),
+                        sinceHere(append.since()),
                         append.messages(),
                         append.streams().names())));
         synchronized (this) {
@@ -205,6 +213,14 @@ public final class PrimaryLog {
             }
         }
         return tails.pinned(() -> lookUpAndAccept(append, deadlineMs, only));
+    }
+
+    /** A client may have seen more of the parent than this log has. Its attempts can then be here only from the fork on. */
+    private OptionalLong sinceHere(OptionalLong since) {
+        List<Lineage.Fork> forks = identity.load().lineage().forks();
+        return since.orElse(0) > log.end() && !forks.isEmpty()
+                ? OptionalLong.of(forks.getLast().offset())
+                : since;
     }
 
     /** The steps of an append. Called under the monitor, so a condition still holds when the entries are written. */
@@ -238,7 +254,11 @@ public final class PrimaryLog {
         tails.appended(append.streams(), streams, first);
         key.ifPresent(used -> keys.add(used, last));
         lastTimestamp = timestamp;
-        rulesEnd = append.kind() == Entry.Kind.RULES ? last + 1 : rulesEnd;
+        if (append.kind() == Entry.Kind.RULES) {
+            rulesEnd = last + 1;
+            isHandedOver = RulesEntry.Switch.of(new String(append.messages().getFirst(), UTF_8))
+                    .isPresent();
+        }
         pending.appended(first, last + 1);
         current.traced().add(last, append.trace());
         pending.forced(log.durable()); // counts the entries only if the log is in memory
@@ -490,6 +510,9 @@ public final class PrimaryLog {
         if (closed || !isEstablished()) {
             throw new NotConfirmedException("This node is not the primary");
         }
+        if (isHandedOver) {
+            throw new NotConfirmedException(HANDED_OVER);
+        }
         CompletionStage<ReadIndex> index =
                 reads.await(new ReadIndex(current.id(), pending.committed()), rounds, clock.nowMs() + timeoutMs);
         reads.advance(rounds);
@@ -682,8 +705,13 @@ public final class PrimaryLog {
             long incarnation = log.incarnation();
             log.force();
             Records last = log.read(Math.max(log.start(), log.end() - 1), 1, 1);
+            boolean endsWithSwitch = RulesEntry.Switch.before(
+                            log.end(), log, next.currentEpoch().logId())
+                    .filter(entry -> Members.parse(entry.members()).turn()
+                            > next.members().turn())
+                    .isPresent();
             identity.update(before -> started(before, next));
-            start(next, incarnation, last.isEmpty() ? 0 : last.timestampAt(last.first()));
+            start(next, incarnation, last.isEmpty() ? 0 : last.timestampAt(last.first()), endsWithSwitch);
         } finally {
             changing.unlock();
         }
@@ -708,7 +736,7 @@ public final class PrimaryLog {
         return keepsEntries ? started.committed(pending.committed()) : started;
     }
 
-    private synchronized void start(ElectionResult next, long incarnation, long timestamp) {
+    private synchronized void start(ElectionResult next, long incarnation, long timestamp, boolean endsWithSwitch) {
         if (!identity.load().isOf(next.currentEpoch())) {
             throw new IllegalStateException(
                     "This node followed another epoch before " + next.currentEpoch() + " started");
@@ -719,6 +747,7 @@ public final class PrimaryLog {
         keys.start(started.start());
         lastTimestamp = timestamp;
         rulesEnd = 0;
+        isHandedOver = endsWithSwitch;
         tails.start(started.start());
         rounds.start(started.others(), members.version().counter() > 0);
         pending.start(started.others(), List.copyOf(members.learners().keySet()));
@@ -768,8 +797,11 @@ public final class PrimaryLog {
         return epoch != null && epoch.isEstablished();
     }
 
-    /** @throws RequestRefusedException unless this node has an established epoch */
-    private void requireEstablished() {
+    /** @throws RequestRefusedException unless this node has an established epoch, in which the log may change */
+    private synchronized void requireEstablished() {
+        if (isHandedOver) {
+            throw new RequestRefusedException(Reason.READ_ONLY, HANDED_OVER + "; try again in a moment");
+        }
         if (!isEstablished()) {
             throw new RequestRefusedException(Reason.READ_ONLY, "The primary is recovering; try again in a moment");
         }
@@ -845,7 +877,7 @@ public final class PrimaryLog {
             log.clear();
             pending.startOver();
             identity.update(before -> started(before.descending(Lineage.NONE), next));
-            start(next, log.incarnation(), 0);
+            start(next, log.incarnation(), 0, false);
             establish();
             return next.currentEpoch();
         } finally {
@@ -881,7 +913,7 @@ public final class PrimaryLog {
 
     /** The id of the log on this node, also on a secondary; empty before the node has a log. */
     public Optional<UUID> logId() {
-        return identity.load().currentEpoch().map(Epoch::logId);
+        return identity.load().logId();
     }
 
     public long end() {

@@ -79,6 +79,13 @@ public interface Peer {
     /** Fetches the ages that the node has measured for these entries; none if it lacks them. */
     CompletionStage<Ages> ages(LogPrefix entries);
 
+    /**
+     * Exchanges reports about the sites with the node.
+     *
+     * @return fails with {@link ReplicationRefusedException} if the node refuses the order
+     */
+    CompletionStage<SiteReport> site(SiteCall call);
+
     /** Aborts the calls that are under way; they fail. */
     void abort();
 }

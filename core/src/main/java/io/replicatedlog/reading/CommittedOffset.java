@@ -36,6 +36,11 @@ public final class CommittedOffset {
         offset = Math.max(offset, committed);
     }
 
+    /** Lowers the offset for a log that forks there. */
+    public synchronized void lower(long fork) {
+        offset = Math.min(offset, fork);
+    }
+
     /** Resets the offset for a new log. */
     public synchronized void startOver() {
         offset = 0;

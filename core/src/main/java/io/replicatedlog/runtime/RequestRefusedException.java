@@ -39,6 +39,8 @@ public final class RequestRefusedException extends ReplicatedLogException {
         NOTHING_TO_ERASE,
         /** The other rules, the settings or the members do not allow a change of the rules. */
         CANNOT_CHANGE_RULES,
+        /** The state of the sites does not allow a switch, a takeover, a fence or a rejoin. */
+        CANNOT_CHANGE_SITE,
         /** The consumer has no position, or is deleted. */
         NO_SUCH_CONSUMER,
         /** The consumer's position or its owner does not allow the change. */

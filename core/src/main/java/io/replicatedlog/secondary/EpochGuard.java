@@ -82,6 +82,9 @@ final class EpochGuard {
         if (holdsAnother(identity, epoch.logId(), end)) {
             throw foreign("the caller sends log " + epoch.logId(), end);
         }
+        if (caller.members().filter(theirs -> theirs.turn() < identity.turn()).isPresent()) {
+            throw refused(Reason.MEMBERS_CHANGED, "The log has changed its site since the caller was elected", end);
+        }
         if (epoch.number() < identity.epoch()) {
             throw refused(
                     Reason.FENCED,
@@ -143,6 +146,10 @@ final class EpochGuard {
     static void requireCandidate(Identity identity, URI url, Optional<Members> theirs, long end) {
         requireMember(identity, url, theirs, end);
         Optional<Members> own = identity.members();
+        if (own.isPresent()
+                && theirs.filter(list -> list.turn() > identity.turn()).isPresent()) {
+            throw refused(identity, Reason.FOREIGN_LOG, "This node has not followed the last change of sites yet", end);
+        }
         if (own.isPresent()
                 && theirs.filter(list -> !own.get().isNewerThan(list)).isEmpty()) {
             throw refused(

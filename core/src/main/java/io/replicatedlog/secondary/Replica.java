@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
@@ -115,6 +116,9 @@ public final class Replica {
 
         /** The log of this node was replaced by an empty one, which ends its own epoch or election. */
         void emptied();
+
+        /** This node is about to enter another turn, which ends its own epoch or election. */
+        default void turns() {}
 
         /** This node follows the primary that has called, which ends its own epoch or election. */
         void follows(Batch batch);
@@ -272,7 +276,7 @@ public final class Replica {
         synchronized (this) {
             matchedLog.requireReadable();
             long incarnation = matchedLog.noticeReopening();
-
+            noticeTurn(Optional.of(batch.currentEpoch().logId()), batch.members());
             detectLostEpoch(batch);
             // Refuse a batch of an earlier epoch, of another log, or of a node that is not the primary of its epoch.
             epochGuard.check(caller, log.end());
@@ -484,6 +488,7 @@ public final class Replica {
         synchronized (this) {
             matchedLog.requireReadable();
             matchedLog.noticeReopening();
+            noticeTurn(request.logId(), request.members());
             if (epochGuard.vote(request, log.end())) {
                 listener.voted(request.vote().epoch());
             }
@@ -636,6 +641,84 @@ public final class Replica {
         if (offset < committed.get()) {
             throw new IllegalStateException("Everything below offset " + committed.get()
                     + " is committed here, but the other node's log differs at offset " + offset);
+        }
+    }
+
+    // --- Sites
+
+    /** Enters the turn of a candidate or a primary, because this node's position means nothing in a later turn. */
+    public void noticeTurn(Optional<UUID> logId, Optional<Members> theirs) {
+        Predicate<Identity> isBehind = own -> logId.filter(own::isOf).isPresent()
+                && theirs.filter(list -> list.turn() > own.turn()).isPresent();
+        if (isBehind.test(store.load())) {
+            turn(isBehind, () -> store.update(own -> own.turned(logId.get(), own.lineage(), theirs.get(), false)));
+        }
+    }
+
+    /**
+     * Ends this node's epoch or election, and then changes its members or its log while nothing else does.
+     *
+     * @param isWanted whether the change is still due
+     * @return false if it is not
+     */
+    public synchronized boolean turn(Predicate<Identity> isWanted, Runnable change) {
+        boolean turns = isWanted.test(store.load());
+        if (turns) {
+            listener.turns();
+            holdings = Optional.empty();
+            startOver();
+            change.run();
+        }
+        return turns;
+    }
+
+    /**
+     * Writes committed records that this node has fetched, and does not force them. Uncommitted entries that differ are truncated.
+     *
+     * @param isWanted whether this node still fetches them
+     * @param previousEpoch of the entry before the records
+     * @return false if the records are not wanted, or this log has lost that entry meanwhile
+     */
+    public synchronized boolean copy(Predicate<Identity> isWanted, long previousEpoch, Records records) {
+        if (!isWanted.test(store.load()) || !endsWith(records.first(), previousEpoch)) {
+            return false;
+        }
+        int version = records.version();
+        store.update(identity -> identity.copying(records.epochAt(records.end() - 1), version));
+        long same = comparison.sameUntil(records, Math.min(records.end(), log.end()));
+        if (same < records.end()) {
+            truncateTo(same);
+            log.append(records.from(same));
+        }
+        committed.raise(log.appendBoundaryAtOrBefore(records.end()));
+        return true;
+    }
+
+    /**
+     * Continues at the start of a log that a trim has moved beyond this node's committed entries.
+     *
+     * @param beforeLoss runs if this log lacks the entries before that start, and is emptied
+     */
+    public synchronized void skipTo(Predicate<Identity> isWanted, long start, long previousEpoch, Runnable beforeLoss) {
+        if (isWanted.test(store.load()) && start > committed.get()) {
+            if (!endsWith(start, previousEpoch)) {
+                beforeLoss.run();
+                store.update(identity -> identity.copying(previousEpoch, 1));
+                forgetComparison();
+                matchedLog.resetTo(start, previousEpoch);
+            }
+            committed.raise(start);
+        }
+    }
+
+    private boolean endsWith(long end, long epoch) {
+        return end == 0 ? log.start() == 0 : log.epochAt(end - 1).equals(OptionalLong.of(epoch));
+    }
+
+    /** Trims this log as another site has. Every entry below the start must be committed here. */
+    public synchronized void trim(Predicate<Identity> isWanted, long start) {
+        if (isWanted.test(store.load())) {
+            matchedLog.trim(start, log.durable(), listener::trims);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.replicatedlog.settings;
 
+import io.replicatedlog.identity.Sites;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.OptionalInt;
  * @param isUrlConfigured whether a setting names that URL. Otherwise it is a guess, and the others may know this node by another one
  * @param members all nodes, including this one, in the configured order; empty if this node receives the list from
  *     the node that creates the log
+ * @param sites this node's site, and the one whose standby it is, or that is its standby
  * @param createsLog whether this node creates the log if no node has one
  * @param forbidsEmptyLog whether a new log must begin with restored entries: {@value #NO_NEW_LOG}
  * @param failover which nodes may become primary
@@ -35,6 +37,7 @@ public record NodeConfig(
         URI url,
         boolean isUrlConfigured,
         List<URI> members,
+        Sites sites,
         boolean createsLog,
         boolean forbidsEmptyLog,
         Failover failover,

@@ -1,5 +1,7 @@
 package io.replicatedlog.settings;
 
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Sites;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -96,6 +98,7 @@ public final class NodeConfigReader {
                 url,
                 nodes.isPresent() || value("replicatedlog.advertised-url").isPresent(),
                 members,
+                sites(members.isEmpty() ? List.of(url) : members, !members.isEmpty(), storage, httpsOnly),
                 createsLog,
                 forbidsEmptyLog(storage),
                 failover(storage),
@@ -135,6 +138,25 @@ public final class NodeConfigReader {
             }
             return urls;
         });
+    }
+
+    private Sites sites(List<URI> own, boolean isListed, StorageConfig storage, boolean httpsOnly) {
+        String property = "replicatedlog.other-site";
+        String value = value(property).orElse("");
+        List<URI> other = urls(property, value, httpsOnly);
+        if (!other.isEmpty() && (!isListed || storage.directory().isEmpty())) {
+            throw new ConfigurationException(
+                    property,
+                    value,
+                    "unset with APP_MODE=SECONDARY or replicatedlog.storage=memory: a site needs replicatedlog.nodes and files");
+        }
+        if (other.stream()
+                .map(NodeUrl::place)
+                .anyMatch(own.stream().map(NodeUrl::place).toList()::contains)) {
+            throw new ConfigurationException(
+                    property, value, "the nodes of the other site, and none of this one: " + own);
+        }
+        return new Sites(Member.of(own), Member.of(other));
     }
 
     private List<URI> withSecondaries(URI self, boolean httpsOnly) {

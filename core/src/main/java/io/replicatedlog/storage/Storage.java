@@ -45,7 +45,7 @@ public final class Storage implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Storage.class.getName());
 
     /** The node's own copies, and those that a rotation of log files leaves. */
-    private static final Pattern KEPT = Pattern.compile("(cut|damaged|other)-.*|[0-9]{20}\\.log[.-].+");
+    private static final Pattern KEPT = Pattern.compile("(cut|damaged|other|forked)-.*|[0-9]{20}\\.log[.-].+");
 
     private static final String BACKUP_NOTE = "last-backup";
 

@@ -169,6 +169,11 @@ public final class NamedStreams {
         attempt(index::force);
     }
 
+    /** Drops the index at once if the log has lost committed entries that it has. May wait for the disk. */
+    public void afterRewind() {
+        index.extend(0);
+    }
+
     /** One stream, to read or follow it. An unknown stream is empty. */
     public EntrySource named(String name) {
         return named(name, EntryFilter.NONE);

@@ -82,6 +82,11 @@ public class ForwardingLog implements Log {
     }
 
     @Override
+    public void rewind(long end) {
+        log.rewind(end);
+    }
+
+    @Override
     public void trim(long start) {
         log.trim(start);
     }

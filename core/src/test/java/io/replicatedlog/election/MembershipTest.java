@@ -14,6 +14,7 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Sites;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.runtime.LogLines;
@@ -306,7 +307,17 @@ class MembershipTest {
         SampleNode restarted = new SampleNode(Configured.PLAIN);
         restarted.identity.update(any -> stored);
         ElectionSettings settings = new ElectionSettings(
-                NOW, Optional.ofNullable(configured), false, false, false, true, true, TIMEOUT_MS, TIMEOUT_MS, 1);
+                NOW,
+                Optional.ofNullable(configured),
+                new Sites(List.of(NOW), List.of()),
+                false,
+                false,
+                false,
+                true,
+                true,
+                TIMEOUT_MS,
+                TIMEOUT_MS,
+                1);
         new Membership(settings, restarted.parts, restarted.environment, any -> null).followOwnAddress();
         return restarted.identity.load().members().orElseThrow();
     }

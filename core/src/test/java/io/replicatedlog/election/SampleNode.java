@@ -19,6 +19,7 @@ import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Sites;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
@@ -198,9 +199,11 @@ final class SampleNode {
                 listenerOfLeadership());
         environment = new Leadership.Environment(
                 this::execute, Runnable::run, time, time, withConsecutiveEpochs(), () -> NEW_LOG);
+        Sites sites = new Sites(members(3).list(), List.of());
         ElectionSettings settings = new ElectionSettings(
                 self,
                 Optional.of(members(3)),
+                sites,
                 configured.createsLog(),
                 false,
                 configured.isFixed(),
@@ -212,6 +215,7 @@ final class SampleNode {
         leadership = new Leadership(settings, parts, environment);
         reads = new LinearizableReads(
                 self,
+                sites,
                 READ_TIMEOUT_MS,
                 leadership::primary,
                 new Confirmations(

@@ -104,6 +104,11 @@ final class InterruptedLog implements Log {
     }
 
     @Override
+    public void rewind(long end) {
+        log.rewind(end);
+    }
+
+    @Override
     public void trim(long start) {
         log().trim(start);
     }

@@ -17,6 +17,8 @@ import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;
+import io.replicatedlog.protocol.SiteCall;
+import io.replicatedlog.protocol.SiteReport;
 import io.replicatedlog.protocol.VoteRequest;
 import java.util.Optional;
 import java.util.UUID;
@@ -187,6 +189,12 @@ class RemoteNode implements Peer {
 
     <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk, Wire.Sizes<T> sizes) {
         return wire().call(() -> CompletableFuture.completedFuture(effect.get()), needsDisk, sizes);
+    }
+
+    @Override
+    public CompletionStage<SiteReport> site(SiteCall call) {
+        Node called = called();
+        return wire().call(() -> called.process().site().receive(call), false);
     }
 
     @Override

@@ -157,6 +157,7 @@ final class RuleInvariants {
                     apply(change, entry);
                 }
             }
+            case RulesEntry.Switch _ -> throw new AssertionError("This cluster has one site");
             case RulesEntry.Cancel cancel -> cancel.cancelled().forEach(waiting::remove);
             case RulesEntry.Apply(List<Long> applied) ->
                 applied.forEach(offset -> {

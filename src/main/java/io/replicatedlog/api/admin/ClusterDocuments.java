@@ -44,6 +44,7 @@ public final class ClusterDocuments {
         "keep",
         "rules",
         "createLog",
+        "site",
         "mayBeLost",
         "secondaries",
         "slowNodes",
@@ -82,6 +83,7 @@ public final class ClusterDocuments {
             String keep,
             RulesDocuments.SummaryDocument rules,
             Boolean createLog,
+            SiteDocuments.StateDocument site,
             String mayBeLost,
             List<SecondaryOfPrimary> secondaries,
             List<SlowNodeDocument> slowNodes,
@@ -190,6 +192,7 @@ public final class ClusterDocuments {
         "membership",
         "secondsSinceCall",
         "logId",
+        "forks",
         "epoch",
         "start",
         "end",
@@ -204,6 +207,7 @@ public final class ClusterDocuments {
         "keep",
         "rules",
         "createLog",
+        "site",
         "caller"
     })
     public record SecondaryDocument(
@@ -222,6 +226,7 @@ public final class ClusterDocuments {
             List<MemberChangeDocument> membership,
             Long secondsSinceCall,
             String logId,
+            List<ForkDocument> forks,
             Long epoch,
             long start,
             long end,
@@ -236,5 +241,6 @@ public final class ClusterDocuments {
             String keep,
             RulesDocuments.SummaryDocument rules,
             Boolean createLog,
+            SiteDocuments.StateDocument site,
             CallerDocument caller) {}
 }

@@ -142,6 +142,7 @@ class ClusterState {
                 visible.all().keep().map(Rule::limit).orElse(null),
                 visible.summary(node.ruleUpkeep().waiting(visible.all().book())),
                 !config.forbidsEmptyLog(),
+                node.site().state().map(SiteDocuments::of).orElse(null),
                 leadership.risk().orElse(null),
                 replication.status().stream().map(this::document).toList(),
                 slowNodes(),
@@ -263,6 +264,7 @@ class ClusterState {
                 urls(members().list()),
                 urls(members().learners().keySet()),
                 known.members()
+                        .filter(members -> !config.sites().isElsewhere(members))
                         .map(members -> MemberChanges.standing(members, new Member(config.url()))
                                 .toString())
                         .orElse(null),
@@ -271,6 +273,7 @@ class ClusterState {
                 status.currentEpoch()
                         .map(currentEpoch -> currentEpoch.logId().toString())
                         .orElse(null),
+                known.lineage().isEmpty() ? null : ForkDocument.of(known.lineage()),
                 status.currentEpoch().map(Epoch::number).orElse(null),
                 stored.start(),
                 status.end(),
@@ -285,6 +288,7 @@ class ClusterState {
                 visible.all().keep().map(Rule::limit).orElse(null),
                 visible.summary(node.ruleUpkeep().waiting(visible.all().book())),
                 !config.forbidsEmptyLog(),
+                node.site().state().map(SiteDocuments::of).orElse(null),
                 document(caller));
     }
 

@@ -1,11 +1,14 @@
 package io.replicatedlog.api.admin;
 
 import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.LastEntry;
+import io.replicatedlog.runtime.StandbyException;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -36,6 +39,9 @@ class PrimaryClient {
 
     @Inject
     private Leadership leadership;
+
+    @Inject
+    private IdentityStore identity;
 
     @Inject
     private Forwarder forwarder;
@@ -106,9 +112,15 @@ class PrimaryClient {
         }
         return primary.filter(known -> !request.isForwarded())
                 .map(there)
-                .orElseGet(() -> CompletableFuture.completedFuture(Problem.response(
+                .orElseGet(() -> CompletableFuture.completedFuture(withoutPrimary()));
+    }
+
+    private Response withoutPrimary() {
+        return StandbyException.at(identity.load(), config.sites())
+                .map(ProblemMapper::answer)
+                .orElseGet(() -> Problem.response(
                         ProblemType.PRIMARY_UNKNOWN,
-                        "No primary is known to this node now; try again in a moment" + leadership.whyNoPrimary())));
+                        "No primary is known to this node now; try again in a moment" + leadership.whyNoPrimary()));
     }
 
     /** Forwards a command to the given node. The longest command transfers the leadership and then changes the members. */

@@ -11,6 +11,7 @@ import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.runtime.StandbyException;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -46,6 +47,7 @@ class SecondaryAppends {
     /** Also forwards an append that this node could not decode, because the primary's limits count. */
     CompletionStage<AppendResult> forward(Submission submission) {
         if (submission.sender().isForwarded() || otherPrimary().isEmpty()) {
+            StandbyException.requireActive(identity.load(), config.sites());
             String last = identity.load()
                     .primary()
                     .map(url -> " (the last one was " + url + ")")

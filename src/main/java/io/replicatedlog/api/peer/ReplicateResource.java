@@ -21,9 +21,11 @@ import io.replicatedlog.protocol.LogPrefix;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Ping;
 import io.replicatedlog.protocol.PingJson;
+import io.replicatedlog.protocol.SiteJson;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.sites.Site;
 import io.replicatedlog.tls.CertificateWatch;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -67,6 +69,9 @@ public class ReplicateResource {
 
     @Inject
     private MeasuredAges ages;
+
+    @Inject
+    private Site site;
 
     @Inject
     private CertificateWatch certificate;
@@ -162,6 +167,18 @@ public class ReplicateResource {
                 .exceptionally(ProblemMapper::answer);
     }
 
+    /** An exchange of reports between the nodes of two sites: {@link SiteJson}. */
+    @POST
+    @Path("/site")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> site(InputStream body) throws IOException {
+        return bodies.readCall(body, bytes -> understood(bytes, SiteJson::call))
+                .thenCompose(site::receive)
+                .thenApply(report -> Response.ok(SiteJson.write(report).toString(), MediaType.APPLICATION_JSON_TYPE)
+                        .build())
+                .exceptionally(ProblemMapper::answer);
+    }
+
     /** The read index of the primary, up to which a linearizable read must return entries: {@link WireJson}. */
     @POST
     @Path("/read-index")
@@ -186,7 +203,7 @@ public class ReplicateResource {
         }
     }
 
-    /** Committed records, for a node that repairs its own log. */
+    /** Committed records, for a standby node, or one that repairs its own log. */
     @GET
     @Path("/committed")
     public Response committed(
@@ -198,7 +215,7 @@ public class ReplicateResource {
                 Query.uuid("log", log, "a log"),
                 Query.number("from", Objects.requireNonNullElse(from, ""), 0, 0, Query.MAX_OFFSET),
                 Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET),
-                bytes(maxBytes)));
+                bytes(maxBytes, Site.BATCHES_PER_FETCH)));
     }
 
     /** The measured ages of the caller's entries. */
@@ -216,8 +233,8 @@ public class ReplicateResource {
     }
 
     /** The requested size, limited to what this node sends in one call. */
-    private int bytes(String asked) {
-        int most = config.bounds().maxBatchBytes();
+    private int bytes(String asked, int batches) {
+        int most = batches * config.bounds().maxBatchBytes();
         return (int) Math.min(most, Query.number("maxBytes", asked, most, 1, Integer.MAX_VALUE));
     }
 
@@ -230,7 +247,7 @@ public class ReplicateResource {
         return records(replica.read(
                 Query.number("from", Objects.requireNonNullElse(from, ""), 0, 0, Query.MAX_OFFSET),
                 Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET),
-                bytes(maxBytes)));
+                bytes(maxBytes, 1)));
     }
 
     private static Response records(Records found) {

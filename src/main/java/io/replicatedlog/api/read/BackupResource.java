@@ -18,6 +18,7 @@ import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.StandbyException;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.BackupStream;
 import io.replicatedlog.time.Clock;
@@ -104,6 +105,12 @@ public class BackupResource {
     }
 
     private static Throwable explained(Throwable failure) {
+        if (failure instanceof StandbyException) {
+            return new BadRequestProblem(
+                    ProblemType.STANDBY,
+                    failure.getMessage()
+                            + ". To save what this node has, use level=committed (backup commands: --level=committed)");
+        }
         return failure instanceof NotConfirmedException
                 ? new BadRequestProblem(
                         ProblemType.PRIMARY_UNKNOWN,

@@ -90,7 +90,7 @@ class EventStreams {
                             () -> node.readers().isClosed()
                                     || permit.isRevoked()
                                     || !last.map(node.witnesses()::has).orElse(true),
-                            node.leadership()::getsEntries,
+                            node::getsEntries,
                             replication::lastContactMs),
                     Clock.SYSTEM,
                     Clock.SYSTEM.nowMs() + forMs,

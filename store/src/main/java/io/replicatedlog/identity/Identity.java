@@ -38,6 +38,9 @@ public record Identity(
         int recordVersion,
         Lineage lineage) {
 
+    /** The matched epoch of a log that is {@link #whole}. */
+    private static final long BEFORE_EPOCHS = 1;
+
     /** Creates an identity whose log has no ancestors. */
     public Identity(
             UUID node,
@@ -66,6 +69,28 @@ public record Identity(
      */
     public static Identity restored(UUID node, long end, long lastEpoch) {
         return create(node).voted(new Vote(lastEpoch, node)).committed(end);
+    }
+
+    /** The identity after a restore for a standby site, which keeps the id of the log. */
+    public static Identity standby(UUID node, long end, Epoch last) {
+        return create(node)
+                .following(last, Optional.empty(), Optional.empty(), Optional.of(Members.UNHEARD_OF))
+                .committed(end);
+    }
+
+    public Optional<UUID> logId() {
+        return currentEpoch.map(Epoch::logId);
+    }
+
+    /** The id of the oldest ancestor, or else of the log. A takeover does not change it, so derived data outlasts that. */
+    public Optional<UUID> firstLogId() {
+        return logId().map(own ->
+                lineage.isEmpty() ? own : lineage.forks().getFirst().logId());
+    }
+
+    /** As {@link Members#turn}. */
+    public int turn() {
+        return members.map(Members::turn).orElse(0);
     }
 
     /** The highest epoch that the node has voted in, followed or started; 0 for none. */
@@ -223,6 +248,69 @@ public record Identity(
         Identity led = following(next, Optional.of(node), Optional.of(url), Optional.of(list))
                 .matchedEpoch();
         return currentEpoch.isEmpty() ? led.descending(lineage) : led; // a restored log gets its id now
+    }
+
+    /**
+     * Enters a later turn, or a log with the same entries. The higher epoch ends every election and replication that this node was part of.
+     * Epochs of different turns do not compare, so the log has matched none.
+     *
+     * @param isStandby whether the list is of another site. Such a node is complete once it has caught up
+     */
+    public Identity turned(UUID log, Lineage ancestors, Members list, boolean isStandby) {
+        boolean hasFinishedCopy = isComplete && (matched > 0 || primary.isEmpty());
+        return new Identity(
+                node,
+                vote,
+                Optional.of(new Epoch(log, epoch() + 1)),
+                Optional.empty(),
+                committed,
+                0,
+                isStandby ? hasFinishedCopy : list.lists(node),
+                Optional.of(list),
+                RecordFormat.VERSION,
+                ancestors);
+    }
+
+    /** Marks that the log has every entry of the earlier turns. It can win an election now, but any epoch of this turn outranks it. */
+    public Identity whole() {
+        return new Identity(
+                node,
+                vote,
+                currentEpoch,
+                primary,
+                committed,
+                Math.max(matched, BEFORE_EPOCHS),
+                isComplete,
+                members,
+                recordVersion,
+                lineage);
+    }
+
+    /** Returns whether this node has matched an epoch in its turn, and so may have entries of that turn. */
+    public boolean hasMatchedInTurn() {
+        return matched > (turn() > 0 ? BEFORE_EPOCHS : 0);
+    }
+
+    /** Prepares for committed records of another site, above whose epochs this node must stand in an election. */
+    public Identity copying(long lastEpoch, int version) {
+        Optional<Epoch> last = lastEpoch > epoch() ? logId().map(log -> new Epoch(log, lastEpoch)) : currentEpoch;
+        return new Identity(node, vote, last, primary, committed, matched, isComplete, members, recordVersion, lineage)
+                .withRecords(version);
+    }
+
+    /** Prepares for the removal of committed entries from an offset on. */
+    public Identity rewound(long end) {
+        return new Identity(
+                node,
+                vote,
+                currentEpoch,
+                primary,
+                Math.min(committed, end),
+                matched,
+                false,
+                members,
+                recordVersion,
+                lineage);
     }
 
     /** Follows this epoch with a log that was emptied on purpose. The node has acknowledged nothing in it yet. */

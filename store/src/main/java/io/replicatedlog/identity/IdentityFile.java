@@ -31,7 +31,7 @@ public final class IdentityFile implements IdentityStore {
     private static final List<String> HEADINGS_BY_RECORDS =
             List.of("replicated-log identity 5", "replicated-log identity 6", "replicated-log identity 7");
 
-    /** Version 7 with the line {@code forks}, which earlier releases would drop. */
+    /** Version 7 with the line {@code forks}, or a turn in the version of the members. Earlier releases know neither. */
     private static final String HEADING_WITH_FORKS = "replicated-log identity 8";
 
     private final Disk disk;
@@ -160,8 +160,10 @@ public final class IdentityFile implements IdentityStore {
         components.put("complete", Boolean.toString(identity.isComplete()));
         identity.members().ifPresent(members -> components.put("members", members.text()));
         String heading = HEADINGS_BY_RECORDS.get(identity.recordVersion() - 1);
-        if (!identity.lineage().isEmpty()) {
+        if (!identity.lineage().isEmpty() || identity.turn() > 0) {
             heading = HEADING_WITH_FORKS;
+        }
+        if (!identity.lineage().isEmpty()) {
             components.put("forks", identity.lineage().toString());
         }
         return CheckedText.encode(heading + "\n"

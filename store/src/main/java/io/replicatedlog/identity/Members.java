@@ -28,30 +28,43 @@ public record Members(Version version, Map<Member, Optional<UUID>> ids, Map<Memb
     /** An empty list, older than any list of a primary. */
     public static final Members NONE = of(List.of());
 
+    /** The list of a standby node that was restored from a backup, until it hears of the members. */
+    public static final Members UNHEARD_OF = new Members(new Version(0, 1), Map.of());
+
+    /** The epoch in the version of a site's first list, until a primary takes it over. */
+    private static final long BEFORE_ELECTION = 1;
+
     private static final char LEARNER = '+';
 
     /**
      * The version of a list.
      *
+     * @param turn raised whenever the log leaves a site, so that the new site's list outranks every epoch of the old one
      * @param epoch in which the list was made or taken over
      * @param counter the number of changes
      */
-    public record Version(long epoch, long counter) implements Comparable<Version> {
+    public record Version(int turn, long epoch, long counter) implements Comparable<Version> {
 
         /** The version of a list from the configuration. */
         public static final Version NONE = new Version(0, 0);
 
+        /** A version in a log that has never left its first site. */
+        public Version(long epoch, long counter) {
+            this(0, epoch, counter);
+        }
+
         @Override
         public int compareTo(Version other) {
-            return Comparator.comparingLong(Version::epoch)
+            return Comparator.comparingInt(Version::turn)
+                    .thenComparingLong(Version::epoch)
                     .thenComparingLong(Version::counter)
                     .compare(this, other);
         }
 
-        /** The text form: the two numbers, separated by a dot. */
+        /** The text form: the numbers, separated by dots, without a turn of 0. */
         @Override
         public String toString() {
-            return epoch + "." + counter;
+            return (turn == 0 ? "" : turn + ".") + epoch + "." + counter;
         }
 
         /**
@@ -60,9 +73,13 @@ public record Members(Version version, Map<Member, Optional<UUID>> ids, Map<Memb
          * @throws IllegalArgumentException if the text is not a result of {@link #toString}
          */
         public static Version parse(String text) {
-            int dot = Math.max(0, text.indexOf('.'));
-            Version version =
-                    new Version(Long.parseLong(text.substring(0, dot)), Long.parseLong(text.substring(dot + 1)));
+            int first = text.indexOf('.');
+            int last = Math.max(0, text.lastIndexOf('.'));
+            boolean hasTurn = first >= 0 && first < last;
+            Version version = new Version(
+                    hasTurn ? Integer.parseInt(text.substring(0, first)) : 0,
+                    Long.parseLong(text.substring(hasTurn ? first + 1 : 0, last)),
+                    Long.parseLong(text.substring(last + 1)));
             if (!version.toString().equals(text)) {
                 throw new IllegalArgumentException("Invalid version of a list of members: " + text);
             }
@@ -85,6 +102,29 @@ public record Members(Version version, Map<Member, Optional<UUID>> ids, Map<Memb
         Map<Member, Optional<UUID>> ids = new LinkedHashMap<>();
         urls.forEach(url -> ids.put(new Member(url), Optional.empty()));
         return new Members(Version.NONE, ids);
+    }
+
+    /** The list that ends this one's turn, and names no successor. */
+    public Members fenced() {
+        return new Members(new Version(turn() + 1, 0, 0), Map.of());
+    }
+
+    /** The first list of the next site. It outranks {@link #fenced} too, which an operator may have caused at the same time. */
+    public Members succeededBy(Map<Member, Optional<UUID>> site) {
+        return new Members(new Version(turn() + 2, BEFORE_ELECTION, 0), site);
+    }
+
+    public int turn() {
+        return version.turn();
+    }
+
+    public boolean isFenced() {
+        return turn() > 0 && ids.isEmpty();
+    }
+
+    /** Returns whether some node has won an election with this list. */
+    public boolean hasHadPrimary() {
+        return version.epoch() > BEFORE_ELECTION;
     }
 
     /** The members, in order. */
@@ -137,7 +177,7 @@ public record Members(Version version, Map<Member, Optional<UUID>> ids, Map<Memb
 
     /** The same nodes, in a list of a higher epoch. */
     public Members inEpoch(long epoch) {
-        return new Members(new Version(epoch, version.counter()), ids, learners);
+        return new Members(new Version(version.turn(), epoch, version.counter()), ids, learners);
     }
 
     /**
@@ -175,7 +215,7 @@ public record Members(Version version, Map<Member, Optional<UUID>> ids, Map<Memb
     }
 
     private Version next() {
-        return new Version(version.epoch(), version.counter() + 1);
+        return new Version(version.turn(), version.epoch(), version.counter() + 1);
     }
 
     /** The text form, on one line: the version, then each URL with its node id. A plus sign precedes learners. */

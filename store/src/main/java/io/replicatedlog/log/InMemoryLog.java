@@ -195,6 +195,13 @@ public final class InMemoryLog implements Log {
     }
 
     @Override
+    public synchronized void rewind(long end) {
+        truncate(end);
+        erasedUntil = Math.min(erasedUntil, end);
+        incarnation++;
+    }
+
+    @Override
     public synchronized void truncate(long end) {
         if (end < start) {
             throw new IllegalArgumentException("A log that starts at offset " + start + " cannot end at " + end);

@@ -169,6 +169,13 @@ public interface Log {
     void truncate(long end);
 
     /**
+     * As {@link #truncate}, for entries that may be committed and that the caller has saved. Starts a new {@link #incarnation}.
+     *
+     * @throws StorageException if that failed; the log may be partly truncated
+     */
+    void rewind(long end);
+
+    /**
      * Trims the log: removes every entry below {@code start}; durable on return. Storage in files frees the space of
      * files that have no other entries.
      *

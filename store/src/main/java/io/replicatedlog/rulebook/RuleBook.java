@@ -75,6 +75,7 @@ public final class RuleBook {
             case RulesEntry.Cancel cancel -> cancel.cancelled().forEach(waiting::remove);
             case RulesEntry.Apply(List<Long> applied) ->
                 applied.forEach(id -> Optional.ofNullable(waiting.remove(id)).ifPresent(this::apply));
+            case RulesEntry.Switch _ -> {}
             case RulesEntry.Copy(List<Logged> changes) -> {
                 rules.clear();
                 waiting.clear();

@@ -1,5 +1,7 @@
 package io.replicatedlog.rulebook;
 
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Log;
 import io.replicatedlog.rulebook.RuleChange.Logged;
 import jakarta.json.JsonArray;
 import jakarta.json.JsonArrayBuilder;
@@ -13,6 +15,8 @@ import jakarta.json.spi.JsonProvider;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.LongStream;
 
 /**
  * The message of an entry of the kind {@code RULES}. A waiting change is known by the offset of its entry.
@@ -23,6 +27,7 @@ import java.util.Optional;
  * {"apply":[52]}
  * {"cancel":[52],"reason":"a mistake"}
  * {"copy":[{"offset":3,"timestamp":1798830415777,"by":"ada","add":["keep 7y"],"setting":true}]}
+ * {"switch":"2.1.0 https://b1:8443#…","logId":"…"}
  * </pre>
  */
 public sealed interface RulesEntry {
@@ -37,6 +42,30 @@ public sealed interface RulesEntry {
 
     /** All rules and waiting changes, so that the earlier entries may be trimmed. */
     record Copy(List<Logged> changes) implements RulesEntry {}
+
+    /**
+     * Hands the log over to another site. It is the last entry of the old one.
+     *
+     * @param members the text of the new site's list
+     * @param logId the entry means nothing in a log that was restored from this one
+     */
+    record Switch(String members, UUID logId) implements RulesEntry {
+
+        /** Reads the message of an entry of the kind {@code RULES}; empty for another change, which may be large and is not parsed. */
+        public static Optional<Switch> of(String message) {
+            return message.startsWith("{\"" + Codec.SWITCH) ? Optional.of((Switch) parse(message)) : Optional.empty();
+        }
+
+        /** The entry just below an offset, if it is a switch of this log. Reads the disk only if that is a listed entry. */
+        public static Optional<Switch> before(long end, Log log, UUID logId) {
+            return LongStream.of(log.erasures(Math.max(0, end - 1), end))
+                    .mapToObj(offset -> log.entryAt(offset, Entry.Kind.RULES))
+                    .flatMap(Optional::stream)
+                    .flatMap(entry -> of(entry.message()).stream())
+                    .filter(found -> found.logId().equals(logId))
+                    .findFirst();
+        }
+    }
 
     /** @throws RuntimeException for a message that this release has not written */
     static RulesEntry parse(String message) {
@@ -58,6 +87,7 @@ public sealed interface RulesEntry {
         private static final String REMOVE = "remove";
         private static final String CANCEL = "cancel";
         private static final String REASON = "reason";
+        private static final String SWITCH = "switch";
 
         private Codec() {}
 
@@ -68,6 +98,9 @@ public sealed interface RulesEntry {
                         one.getJsonNumber("timestamp").longValue(),
                         one.getString("by", ""),
                         change(one))));
+            }
+            if (json.containsKey(SWITCH)) {
+                return new Switch(json.getString(SWITCH), UUID.fromString(json.getString("logId")));
             }
             if (json.containsKey(ADD) || json.containsKey(REMOVE)) {
                 return new Change(change(json), offsets(json.getOrDefault(CANCEL, JsonValue.EMPTY_JSON_ARRAY)));
@@ -102,6 +135,8 @@ public sealed interface RulesEntry {
                 case Cancel(List<Long> cancelled, String reason) ->
                     withText(json.add(CANCEL, JSON.createArrayBuilder(cancelled)), REASON, reason);
                 case Apply(List<Long> applied) -> json.add("apply", JSON.createArrayBuilder(applied));
+                case Switch(String members, UUID logId) ->
+                    json.add(SWITCH, members).add("logId", logId.toString());
                 case Copy(List<Logged> changes) -> {
                     JsonArrayBuilder all = JSON.createArrayBuilder();
                     changes.forEach(one -> all.add(write(one)));

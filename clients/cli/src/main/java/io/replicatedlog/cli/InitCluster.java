@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.node.NodeSettings;
 import io.replicatedlog.cli.setup.ClusterFiles;
 import io.replicatedlog.cli.setup.NodeAddress;
 import io.replicatedlog.cli.shell.Shell;
@@ -9,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -28,7 +30,7 @@ final class InitCluster implements Callable<Integer> {
     @Spec
     CommandSpec command;
 
-    @Parameters(paramLabel = "DIR", description = "A new directory; an existing one for --add and --renew.")
+    @Parameters(paramLabel = "DIR", description = "A new directory; an existing one without --nodes.")
     Path directory;
 
     @Option(
@@ -42,6 +44,15 @@ final class InitCluster implements Callable<Integer> {
             paramLabel = "URL",
             description = "Generate the configuration directory for an additional node.")
     String added;
+
+    @Option(names = "--beside", paramLabel = "URL", description = "With --add and two sites: a node of the same site.")
+    String beside;
+
+    @Option(
+            names = "--standby",
+            paramLabel = "URLS",
+            description = "All nodes of a standby site, for a new or an existing log.")
+    String standby;
 
     @Option(names = "--renew", paramLabel = "URLS", description = "Replace the certificates of these nodes.")
     String renewed;
@@ -59,23 +70,34 @@ final class InitCluster implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, GeneralSecurityException {
-        if (Stream.of(nodes, added, renewed).filter(Objects::nonNull).count() != 1) {
-            throw misuse("Give one of --nodes, --add and --renew");
+        if (Stream.of(nodes == null ? standby : nodes, added, renewed)
+                        .filter(Objects::nonNull)
+                        .count()
+                != 1) {
+            throw misuse("Give one of --nodes, --add and --renew, or --standby with or without --nodes");
+        }
+        if (beside != null && added == null) {
+            throw misuse("--beside needs --add");
         }
         ClusterFiles files = new ClusterFiles(directory, parsed(moreHosts, NodeAddress::parseHost));
         for (Path draft : files.drafts()) {
             shell.note("Warning: an unfinished init has left " + draft + ", which can contain keys; delete it");
         }
         shell.ending().reached("each file is whole or unchanged; repeat the command");
-        List<String> report = nodes != null ? create(files) : added != null ? add(files) : renew(files);
+        List<String> report = nodes != null
+                ? create(files)
+                : standby != null ? addStandby(files) : added != null ? add(files) : renew(files);
         shell.ending().reached("the files in " + directory + " are complete");
         report.forEach(shell::print);
         return 0;
     }
 
     private List<String> create(ClusterFiles files) throws IOException, GeneralSecurityException {
-        List<NodeAddress> all = addresses(nodes);
-        files.create(all);
+        List<NodeAddress> all = addresses(standby == null ? nodes : nodes + "," + standby);
+        files.create(addresses(nodes));
+        if (standby != null) {
+            files.addStandby(addresses(standby));
+        }
         String urls = all.stream().map(NodeAddress::url).collect(Collectors.joining(","));
         List<String> report = new ArrayList<>();
         report.add("Made " + directory + ". Keep it private: its keys make certificates and tokens.");
@@ -88,9 +110,21 @@ final class InitCluster implements Callable<Integer> {
         return report;
     }
 
+    private List<String> addStandby(ClusterFiles files) throws IOException, GeneralSecurityException {
+        List<NodeAddress> all = addresses(standby);
+        List<String> report = new ArrayList<>();
+        report.add(
+                "These settings now name the standby site. Give each node its line REPLICATEDLOG_OTHER_SITE, and restart one node after the other:");
+        files.addStandby(all).forEach(other -> report.add("  " + other.resolve(NodeSettings.FILE)));
+        report.add("Copy each standby node's directory to its machine, and start the node there:");
+        all.forEach(node -> report.add(start(node)));
+        return report;
+    }
+
     private List<String> add(ClusterFiles files) throws IOException, GeneralSecurityException {
         NodeAddress node = parsed(List.of(added), NodeAddress::parse).get(0);
-        ClusterFiles.Added made = files.add(node);
+        ClusterFiles.Added made = files.add(
+                node, Optional.ofNullable(beside).map(url -> addresses(url).getFirst()));
         List<String> report = new ArrayList<>();
         report.add("Made " + directory.resolve(node.directory()) + ", with the secret and the revoked tokens of "
                 + made.model() + ".");

@@ -48,6 +48,7 @@ final class Program {
             ShowStatus.class,
             ChangeMembers.class,
             Promote.class,
+            ChangeSite.class,
             ListRules.class,
             ChangeRules.Revoke.class,
             Trim.class,

@@ -4,6 +4,7 @@ import io.replicatedlog.backup.Archive;
 import io.replicatedlog.backup.Backups;
 import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.backup.Range;
+import io.replicatedlog.backup.StandbyDirectory;
 import io.replicatedlog.cli.entries.RangeOptions;
 import io.replicatedlog.cli.node.ConfiguredNode;
 import io.replicatedlog.cli.shell.CommandFailure;
@@ -38,6 +39,11 @@ final class RestoreBackup extends NewDirectoryCommand {
                             + " this id. Can be repeated.")
     List<String> undone = new ArrayList<>();
 
+    @Option(
+            names = "--standby",
+            description = "For a node of a standby site: keep the log's id, and copy only the later entries.")
+    boolean isStandby;
+
     RestoreBackup(Shell shell) {
         this.shell = shell;
     }
@@ -47,6 +53,9 @@ final class RestoreBackup extends NewDirectoryCommand {
         Range range = entries.range(shell);
         if (range.equals(Range.ALL) && !undone.isEmpty()) {
             throw new ParameterException(command.commandLine(), "--undo needs --until or --log-id");
+        }
+        if (isStandby && !range.equals(Range.ALL)) {
+            throw new ParameterException(command.commandLine(), "--standby needs the whole backup");
         }
         if (!range.equals(Range.ALL) && Backups.STANDARD.equals(file)) {
             throw new CommandFailure(
@@ -59,6 +68,10 @@ final class RestoreBackup extends NewDirectoryCommand {
                     .restore(FileNames.path(file), range, Set.copyOf(undone), node.data(), retention);
         } else {
             shell.backups(file, Shell.IN, shell::print).restore(file, node.data(), retention);
+        }
+        if (isStandby) {
+            shell.ending().reached("the restore is not complete; empty " + node.data() + " before the next one");
+            shell.print("It is ready for a standby node of log " + StandbyDirectory.keepLog(node.data()));
         }
         return 0;
     }

@@ -7,6 +7,7 @@ import io.replicatedlog.cli.calls.ConsumerHealth;
 import io.replicatedlog.cli.calls.NodeStates;
 import io.replicatedlog.cli.calls.NodeStorage;
 import io.replicatedlog.cli.calls.ShownRules;
+import io.replicatedlog.cli.calls.ShownSites;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = "Show the state of the nodes, and any consumers with a problem. Fails if the log accepts"
-                + " no appends or commits nothing, a node has diverged, or the URLs lead to several logs.")
+                + " no appends or commits nothing, a node has diverged, or the URLs lead to several logs. At a standby"
+                + " site, fails if that does not follow the log.")
 final class ShowStatus implements Callable<Integer> {
 
     /** What the times of a slow node measure, by its cause. */
@@ -68,10 +70,13 @@ final class ShowStatus implements Callable<Integer> {
             if (isJson) {
                 out.write(state.toString());
             } else {
-                table(state, states).writeTo(out);
+                (ShownSites.isPassive(state) ? ShownSites.table(state) : table(state, states)).writeTo(out);
                 out.write("Log " + text(state, "logId") + ", epoch " + text(state, "epoch") + ": start "
                         + text(state, "start") + ", committed " + text(state, "committed"));
                 lastFork(state).ifPresent(out::write);
+                if (!ShownSites.isPassive(state)) {
+                    ShownSites.lines(state).forEach(out::write);
+                }
                 ShownRules.lines(state).forEach(out::write);
                 erasures(states).forEach(out::write);
                 consumers.forEach(out::write);
@@ -85,9 +90,13 @@ final class ShowStatus implements Callable<Integer> {
                             + String.join(", ", states.diverged())
                             + ". Delete nothing there, and follow \"A diverged node\" in docs/operate/troubleshooting.md");
         }
-        calls.logs().ancestorThatRuns().or(() -> obstacle(calls, best)).ifPresent(cause -> {
-            throw new CommandFailure(cause);
-        });
+        calls.logs()
+                .ancestorThatRuns()
+                .or(() -> ShownSites.obstacle(state))
+                .or(() -> ShownSites.isPassive(state) ? Optional.empty() : obstacle(calls, best))
+                .ifPresent(cause -> {
+                    throw new CommandFailure(cause);
+                });
         return 0;
     }
 
@@ -95,7 +104,7 @@ final class ShowStatus implements Callable<Integer> {
         return state.getOrDefault("forks", JsonValue.EMPTY_JSON_ARRAY).asJsonArray().stream()
                 .map(JsonValue::asJsonObject)
                 .reduce((_, later) -> later)
-                .map(fork -> "Restored from log " + text(fork, "logId") + " at offset " + text(fork, "offset"));
+                .map(fork -> "Forked from log " + text(fork, "logId") + " at offset " + text(fork, "offset"));
     }
 
     /** A line for each node with pending erasures, and for each one with kept files. */

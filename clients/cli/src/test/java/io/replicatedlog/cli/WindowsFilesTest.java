@@ -16,6 +16,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +40,7 @@ class WindowsFilesTest {
 
         files.create(nodes);
         String first = Files.readString(prod.resolve("n1\\node.pem"));
-        files.add(NodeAddress.parse("https://n2:8443"));
+        files.add(NodeAddress.parse("https://n2:8443"), Optional.empty());
         files.renew(nodes);
 
         assertThat(Files.readString(prod.resolve("n1\\node.pem")))

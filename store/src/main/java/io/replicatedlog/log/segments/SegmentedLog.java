@@ -587,6 +587,25 @@ public final class SegmentedLog implements Log, AutoCloseable {
         }
     }
 
+    @Override
+    public void rewind(long end) {
+        synchronized (forcing) {
+            synchronized (appending) {
+                failure.check();
+                try {
+                    failure.attempt("Cannot rewind the log to offset " + end, () -> {
+                        if (erased.until() > end) {
+                            erased.forget();
+                        }
+                        removeFrom(Math.clamp(end, view.start(), view.end()));
+                    });
+                } finally {
+                    incarnation = incarnation + 1;
+                }
+            }
+        }
+    }
+
     /** Copies the entries from an offset to a separate file before they are removed from the log. */
     private void saveFrom(long from) {
         failure.attemptOrReject("Cannot save the end of the log before truncating it", () -> {

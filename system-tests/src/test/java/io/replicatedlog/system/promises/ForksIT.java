@@ -50,7 +50,7 @@ class ForksIT {
             assertComparisons(cluster, first, firstFork);
             assertComparisons(cluster, second, fork);
             assertThat(cluster.command("status", "log-reader").output())
-                    .contains("Restored from log " + second + " at offset " + fork);
+                    .contains("Forked from log " + second + " at offset " + fork);
             assertThat(admin.post("/api/v1/erase", "{\"offset\":" + fork + ",\"logId\":\"" + second + "\"}")
                             .status())
                     .isEqualTo(409);

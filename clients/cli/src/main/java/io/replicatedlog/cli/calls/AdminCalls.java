@@ -139,7 +139,9 @@ public final class AdminCalls {
     public Optional<Answer> best(List<Answer> states) {
         return states.stream()
                 .filter(answer -> answer.isSuccess() && answer.body().containsKey("role"))
-                .max(Comparator.comparingLong(Answer::epoch).thenComparing(Answer::isOfPrimary))
+                .max(Comparator.comparing((Answer answer) -> !ShownSites.isPassive(answer.body()))
+                        .thenComparingLong(Answer::epoch)
+                        .thenComparing(Answer::isOfPrimary))
                 .map(newest -> newest.isOfPrimary()
                         ? newest
                         : Optional.of(get(newest.node(), CLUSTER + "/primary").join())

@@ -39,9 +39,11 @@ public final class NodeStates {
         return states;
     }
 
-    /** The URLs by which the members and the learners know each other. */
+    /** The URLs by which the members, the learners and the nodes of the other site know each other. */
     public static List<String> nodesOf(JsonObject state) {
-        return Stream.concat(texts(state, "members").stream(), texts(state, "learners").stream())
+        return Stream.of(texts(state, "members"), texts(state, "learners"), ShownSites.otherNodes(state))
+                .flatMap(List::stream)
+                .distinct()
                 .toList();
     }
 

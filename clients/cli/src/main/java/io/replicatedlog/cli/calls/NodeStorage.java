@@ -57,7 +57,7 @@ public record NodeStorage(
         return keptFiles.isEmpty()
                 ? Optional.empty()
                 : Optional.of(url
-                        + " has saved entries that a failover or a repair removed from its log. Unless you need them,"
+                        + " has saved entries that a failover, a takeover or a repair removed from its log. Unless you need them,"
                         + " delete these files in " + keptIn + ": " + String.join(", ", keptFiles));
     }
 }

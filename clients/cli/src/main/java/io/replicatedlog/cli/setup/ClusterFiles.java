@@ -11,9 +11,12 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +31,8 @@ public final class ClusterFiles {
     private static final String REVOKED = "revoked";
     private static final String NODES = "REPLICATEDLOG_NODES";
     private static final String SECRET = "REPLICATEDLOG_CLUSTER_SECRET";
+    private static final String OTHER_SITE = "REPLICATEDLOG_OTHER_SITE";
+    private static final String CREATE_LOG = "REPLICATEDLOG_CREATE_LOG";
     private static final List<String> ADDRESSES = List.of(NODES, "REPLICATEDLOG_ADVERTISED_URL", "HTTPS_PORT");
     private static final Pattern OF_ONE_NODE = Pattern.compile(String.join("|", ADDRESSES)
             + "|HTTP_HOST|TLS_(CERTIFICATE_FILE|KEY_.*|TRUST_STORE)|REPLICATEDLOG_(DATA_DIRECTORY|RECOVERY_ANSWERS)");
@@ -101,19 +106,78 @@ public final class ClusterFiles {
      */
     public record Added(Path model, List<String> copied, List<String> left) {}
 
-    /** Creates the directory of one more node. */
-    public Added add(NodeAddress node) throws IOException, GeneralSecurityException {
+    /**
+     * Creates the directory of one more node.
+     *
+     * @param beside a node of the same site; needed only if there are two sites
+     */
+    public Added add(NodeAddress node, Optional<NodeAddress> beside) throws IOException, GeneralSecurityException {
         Authority authority = Authority.read(directory);
-        Path model = firstNode();
-        Map<String, String> settings = NodeSettings.read(model);
-        if (!settings.containsKey(NODES) || !settings.containsKey(SECRET)) {
-            throw new IOException(model.resolve(NodeSettings.FILE) + " lacks " + NODES + " or " + SECRET);
+        Path model = beside.isPresent() ? directory.resolve(beside.get().directory()) : firstNode();
+        Map<String, String> settings = settingsOf(model);
+        if (beside.isEmpty() && settings.containsKey(OTHER_SITE)) {
+            throw new IOException(directory + " has two sites; name a node of the same site with --beside");
         }
         // The new node comes last, also if it was listed before: the first one would create another log.
         String nodes = Stream.concat(
                         Stream.of(settings.get(NODES).split(" *, *")).filter(url -> !url.equals(node.url())),
                         Stream.of(node.url()))
                 .collect(Collectors.joining(","));
+        return copy(model, settings, node, nodes, authority);
+    }
+
+    /**
+     * Creates the directories of a standby site, and names it in the settings of the other nodes. May be repeated.
+     *
+     * @return the directories of the other nodes
+     */
+    public List<Path> addStandby(List<NodeAddress> nodes) throws IOException, GeneralSecurityException {
+        Authority authority = Authority.read(directory);
+        List<Path> own =
+                nodes.stream().map(node -> directory.resolve(node.directory())).toList();
+        List<Path> others =
+                nodeDirectories().stream().filter(Predicate.not(own::contains)).toList();
+        if (others.isEmpty()) {
+            throw new IOException(directory + " has no directory of a node of the active site; copy one back");
+        }
+        String urls = nodes.stream().map(NodeAddress::url).collect(Collectors.joining(","));
+        Map<String, String> settings = new LinkedHashMap<>(settingsOf(others.getFirst()));
+        if (!urls.equals(settings.getOrDefault(OTHER_SITE, urls))) {
+            throw new IOException(directory + " has the other site " + settings.get(OTHER_SITE) + " already");
+        }
+        if (nodes.stream()
+                .map(NodeAddress::url)
+                .anyMatch(List.of(settings.get(NODES).split(" *, *"))::contains)) {
+            throw new IOException("The standby site needs nodes of its own; the active one has " + settings.get(NODES));
+        }
+        settings.put(OTHER_SITE, settings.get(NODES));
+        settings.put(CREATE_LOG, "false");
+        for (NodeAddress node : nodes) {
+            if (Files.notExists(directory.resolve(node.directory()))) {
+                copy(others.getFirst(), settings, node, urls, authority);
+            }
+        }
+        for (Path other : others) {
+            Path file = other.resolve(NodeSettings.FILE);
+            if (!NodeSettings.read(other).containsKey(OTHER_SITE)) {
+                PrivateFiles.replace(
+                        file, NodeSettings.text(file).stripTrailing() + "\n" + OTHER_SITE + "=" + urls + "\n");
+            }
+        }
+        return others;
+    }
+
+    private static Map<String, String> settingsOf(Path model) throws IOException {
+        Map<String, String> settings = NodeSettings.read(model);
+        if (!settings.containsKey(NODES) || !settings.containsKey(SECRET)) {
+            throw new IOException(model.resolve(NodeSettings.FILE) + " lacks " + NODES + " or " + SECRET);
+        }
+        return settings;
+    }
+
+    /** Creates the directory of a node, with the settings of another one that hold for all nodes. */
+    private Added copy(Path model, Map<String, String> settings, NodeAddress node, String nodes, Authority authority)
+            throws IOException, GeneralSecurityException {
         Map<String, String> files =
                 new HashMap<>(filesOf(node, authority, new Shared(nodes, settings.get(SECRET), "")));
         String text = files.get(NodeSettings.FILE);
@@ -150,12 +214,17 @@ public final class ClusterFiles {
     }
 
     private Path firstNode() throws IOException {
+        return nodeDirectories().stream()
+                .findFirst()
+                .orElseThrow(() -> new IOException(directory + " has no directory of a node; copy one back"));
+    }
+
+    private List<Path> nodeDirectories() throws IOException {
         try (Stream<Path> children = Files.list(directory)) {
             return children.filter(child -> !child.getFileName().toString().startsWith(".")
                             && Files.exists(child.resolve(NodeSettings.FILE)))
                     .sorted()
-                    .findFirst()
-                    .orElseThrow(() -> new IOException(directory + " has no directory of a node; copy one back"));
+                    .toList();
         }
     }
 
