@@ -149,6 +149,20 @@ tests:
         eval_time: 2m
         exp_samples: [{labels: '{instance="a"}', value: 1}]
 
+  - name: a standby site has no primary, which matters only once it is cut off
+    interval: 1m
+    input_series:
+      - {series: 'replicatedlog_primary{job="replicated-log",instance="b"}', values: 0x8}
+      - {series: 'replicatedlog_standby{job="replicated-log",instance="b"}', values: 1x8}
+      - {series: 'replicatedlog_standby_lag_seconds{job="replicated-log",instance="b"}', values: 0.3x3 60+60x4}
+    promql_expr_test:
+      - expr: ALERTS{alertname=~"ReplicatedLogNobodyLeads|ReplicatedLogStandbyBehind"}
+        eval_time: 3m
+        exp_samples: []
+      - expr: count(ALERTS{alertname=~"ReplicatedLogNobodyLeads|ReplicatedLogStandbyBehind", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{}', value: 2}]
+
   - name: a secondary has other rules, and the keys of another differ for a minute at a time
     interval: 1m
     input_series:

@@ -12,12 +12,14 @@ groups:
 
       # A fail-over takes some seconds. A log whose nodes are all down has no such metric: it is known by its targets, or,
       # if those are gone too, by the metric of the last day. The last line is for a Prometheus that finds no log at all.
+      # A standby site that is up to date proves that the other site has a primary.
       - alert: ReplicatedLogNobodyLeads
         expr: >-
           (
             group by (namespace, job) (up{job=~"replicated-log.*"})
             or group by (namespace, job) (last_over_time(replicatedlog_primary[1d]))
           ) unless sum by (namespace, job) (replicatedlog_primary) > 0
+          unless min by (namespace, job) (replicatedlog_standby_lag_seconds and replicatedlog_standby == 1) < 10
           or on () absent(replicatedlog_primary)
         for: 30s
         labels: {severity: critical}
@@ -80,6 +82,14 @@ groups:
         annotations:
           summary: "{{ $labels.secondary }} answers no heartbeats"
           description: "Appends continue while a majority is healthy. Check that node: docs/operate/troubleshooting.md#messages-of-nodes"
+
+      - alert: ReplicatedLogStandbyBehind
+        expr: replicatedlog_standby_lag_seconds > 60 and (replicatedlog_primary == 1 or replicatedlog_standby == 1)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby site is {{ $value | humanizeDuration }} behind, according to {{ $labels.instance }}"
+          description: "A takeover would lose the entries of that time. replicated-log status has the cause: docs/operate/standby-site.md#watch-the-lag"
 
       # The series exists only while the node is slow. Looking back bridges short gaps, as between bursts of appends.
       - alert: ReplicatedLogNodeSlow

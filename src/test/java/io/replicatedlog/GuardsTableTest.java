@@ -69,6 +69,12 @@ class GuardsTableTest {
                             NONE,
                             "RevertedDirectoryTest#shouldBeginANewLogAndKeepTheEarlierIdentityThroughARepeat")),
             Map.entry(
+                    "site takeover",
+                    List.of(
+                            "SitesTest#shouldRefuseATakeoverWhileTheActiveSiteAnswersAndChangeNothingInADryRun",
+                            "ChangeSiteTest#shouldPreviewAndConfirmATakeover",
+                            "SitesTest#shouldFenceTheOldSiteOnFirstContactAndSaveWhatOnlyItHas")),
+            Map.entry(
                     "rules add",
                     List.of(
                             "RulingNodeTest#shouldLetOnlyAChangeWaitThatDeletesMore",

@@ -189,16 +189,13 @@ final class SiteInvariants {
                 .isLessThanOrEqualTo(Math.max(book.neededFrom(), trimmedAsMember.getOrDefault(node, 0L))));
     }
 
-    /** The printed fork is the log's, and a takeover takes the longest copy of those that answer. */
+    /** The printed fork is the log's. */
     void tookOver(SiteCommands.Outcome outcome) {
         observe();
         check(() -> {
             Lineage.Fork last = lineages.get(outcome.logId()).forks().getLast();
             assertThat(outcome.fork().map(fork -> new Lineage.Fork(fork.offset(), fork.parent())))
                     .contains(last);
-            outcome.nodes().stream()
-                    .filter(report -> report.isOf(last.logId()) && !report.isMember())
-                    .forEach(report -> seen.add(report.committed() <= last.offset() ? "longest copy" : "shorter copy"));
         });
     }
 

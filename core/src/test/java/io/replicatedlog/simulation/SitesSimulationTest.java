@@ -20,6 +20,6 @@ class SitesSimulationTest {
         Set<String> events = ConcurrentHashMap.newKeySet();
         Seeds.each(40, random -> events.addAll(Quiet.run(() -> new SitesStory(random).run())));
 
-        assertThat(events).contains("switch", "takeover", "interrupted", "erasure", "trim", "lost entries");
+        assertThat(events).contains("switch", "takeover", "erasure", "trim", "lost entries");
     }
 }

@@ -34,7 +34,7 @@ final class SitesStory {
     SitesStory(Random random) {
         this.random = random;
         this.takesOver = random.nextInt(3) > 0;
-        this.sites = new TwoSites(random, random.nextInt(5) == 0 ? 1 : 3, random.nextInt(4) == 0 ? 1 : 3);
+        this.sites = new TwoSites(random, random.nextInt(5) == 0 ? 1 : 3, random.nextInt(4) == 0 ? 1 : 3, random.nextInt(3) == 0);
         this.time = sites.run.time;
         this.seen = sites.invariants.seen;
         this.nodes = sites.cluster.nodes;
@@ -42,9 +42,6 @@ final class SitesStory {
     }
 
     Set<String> run() {
-        if (random.nextInt(3) > 0) { // over links that lose and delay calls, few commands finish
-            sites.run.heal();
-        }
         sites.run.repeat(this::request);
         sites.run.repeat(this::checkStandby);
         for (long endMs = time.nowMs() + RUN_MS; time.nowMs() < endMs; time.runFor(random.nextLong(1_200))) {
@@ -76,7 +73,7 @@ final class SitesStory {
                     }
                     case 2 -> sites.addRule(primary);
                     case 3, 4, 5, 6, 7, 8, 9, 10 -> sites.readLinearizably(primary);
-                    default -> sites.append(primary);
+                    default -> sites.appendOrRetry(primary);
                 }
             });
         }
@@ -135,7 +132,7 @@ final class SitesStory {
             case 0 -> node.kill();
             case 1 -> node.stopMachine();
             case 2 -> node.machine.pause();
-            case 3 -> isolate(node, true);
+            case 3 -> sites.isolate(node, true);
             case 4 -> sites.siteOf(node).stream().filter(Node::isUp).forEach(Node::stopMachine);
             case 5 -> loseDisk(node);
             default -> {
@@ -164,15 +161,8 @@ final class SitesStory {
         }
     }
 
-    private void isolate(Node node, boolean isCut) {
-        for (Node other : nodes) {
-            sites.cluster.wire(node, other).block(isCut);
-            sites.cluster.wire(other, node).block(isCut);
-        }
-    }
-
     private void repair(Node node) {
-        isolate(node, false);
+        sites.isolate(node, false);
         if (node.machine.isPaused()) {
             node.machine.resume();
         }
@@ -188,13 +178,7 @@ final class SitesStory {
         for (int round = 0; takesOver && round < 4 && !time.runUntil(sites::isEqual, 3_000); round++) {
             mend();
         }
-        sites.awaitEqual();
-        Node primary = sites.cluster.primary().orElseThrow();
-        sites.await(sites.append(primary));
-        sites.awaitEqual();
-        time.runFor(1_000);
-        sites.invariants.checkNothingIsLost(primary, sites.saved());
-        nodes.forEach(node -> sites.invariants.checkEqual(node, primary));
+        Node primary = sites.checkAll();
         assertThat(takesOver || primary.identity().lineage().isEmpty() && !seen.contains("lost entries"))
                 .as("switches lose nothing")
                 .isTrue();

@@ -53,10 +53,17 @@ final class TwoSites {
     private final Random random;
     private int sent;
 
-    /** Starts both sites, and waits until the second one has caught up. */
-    TwoSites(Random random, int firstSize, int secondSize) {
+    /**
+     * Starts both sites, and waits until the second one has caught up.
+     *
+     * @param losesCalls whether all links lose, repeat and delay calls until the run is healed
+     */
+    TwoSites(Random random, int firstSize, int secondSize, boolean losesCalls) {
         this.random = random;
         run = new Run(Kind.FILE, PACE, random);
+        if (!losesCalls) {
+            run.heal();
+        }
         run.invariants.skip(); // they know only one log
         cluster = new Cluster(
                 run, firstSize + secondSize, new Retention.Limits(OptionalLong.empty(), OptionalLong.empty()));
@@ -100,6 +107,14 @@ final class TwoSites {
         }));
     }
 
+    /** Loses all calls from and to a node, or ends that. */
+    void isolate(Node node, boolean isCut) {
+        for (Node other : cluster.nodes) {
+            cluster.wire(node, other).block(isCut);
+            cluster.wire(other, node).block(isCut);
+        }
+    }
+
     // --- clients
 
     /** Each step of a request runs on a thread of its own, so others come between them. */
@@ -114,8 +129,19 @@ final class TwoSites {
     }
 
     /** Appends new messages, or repeats an earlier append with its key. */
-    CompletionStage<?> append(Node primary) {
-        int number = sent > 0 && random.nextInt(4) == 0 ? sent - random.nextInt(Math.min(sent, 20)) : ++sent;
+    CompletionStage<?> appendOrRetry(Node primary) {
+        return append(primary, sent > 0 && random.nextInt(4) == 0 ? sent - random.nextInt(Math.min(sent, 20)) : ++sent);
+    }
+
+    /** Appends new messages, one request after the other, and waits for each. */
+    void append(List<Node> site, int requests) {
+        for (int request = 0; request < requests; request++) {
+            sent++;
+            await(append(awaitPrimary(site), sent));
+        }
+    }
+
+    private CompletionStage<?> append(Node primary, int number) {
         int count = number % 7 == 0 ? 12 : 1; // more than one fetch of the smallest size
         String message = "message " + number + " " + "x".repeat(number % 7 == 0 ? 250 : 20);
         Runnable served = invariants.begin(primary);
@@ -227,6 +253,18 @@ final class TwoSites {
 
     void awaitEqual() {
         await("equal logs", this::isEqual);
+    }
+
+    /** Waits until all nodes agree, and checks them against everything that was acknowledged. */
+    Node checkAll() {
+        awaitEqual();
+        Node primary = cluster.primary().orElseThrow();
+        append(siteOf(primary), 1);
+        awaitEqual();
+        run.time.runFor(1_000);
+        invariants.checkNothingIsLost(primary, saved());
+        cluster.nodes.forEach(node -> invariants.checkEqual(node, primary));
+        return primary;
     }
 
     /** The entries in the backups that the nodes have made of what lay beyond a fork, without their messages. */

@@ -148,7 +148,7 @@ class AuditOfRestoresTest {
         restore(20);
         box.succeed(SEAL);
 
-        Files.writeString(checkpoint, Files.readString(checkpoint).replaceFirst("log .* forks .*\n", ""));
+        Files.writeString(checkpoint, Files.readString(checkpoint).replaceFirst("forks/v1 .*\n", ""));
         assertThat(fail(VERIFY)).contains("sign");
         Files.writeString(checkpoint, before);
         assertThat(fail(SEAL)).contains("is older than the last checkpoint");

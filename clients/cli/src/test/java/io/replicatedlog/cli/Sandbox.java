@@ -126,8 +126,8 @@ final class Sandbox implements AutoCloseable {
         return out.toString(UTF_8);
     }
 
-    private static List<String> arguments(String line, String folder) {
-        return Stream.of(line.split(" ")).map(word -> word.replace("@", folder)).toList();
+    private List<String> arguments(String line, String folder) {
+        return Stream.of(line.split(" ")).map(word -> word.replace("@", folder).replace("%URL", url)).toList();
     }
 
     /**

@@ -97,6 +97,7 @@ class HoldTableTest extends LoneNode {
     private static final Map<String, String> OTHERS = Map.of(
             "replicatedlog.testing-api.enabled", "RulesIT tries it on real nodes",
             "reverted", "keeps each whole append",
+            "site takeover", "saves what it leaves out",
             "replicatedlog.data-directory", "leaves the old directory",
             "replicatedlog.storage=memory", "leaves the files",
             "replicatedlog.recovery-answers", "accepts a loss that has already happened",

@@ -18,7 +18,7 @@ class AlertsTableTest {
     @Test
     void shouldProvokeEveryShippedAlertOrSayWhyNot() {
         Set<String> covered = new TreeSet<>(CANNOT_BE_PROVOKED.keySet());
-        Stream.of(NodeAlertsIT.class, ClientAlertsIT.class)
+        Stream.of(NodeAlertsIT.class, ClientAlertsIT.class, StandbyAlertsIT.class)
                 .flatMap(tests -> Stream.of(tests.getDeclaredMethods()))
                 .flatMap(test -> Stream.ofNullable(test.getAnnotation(Raises.class)))
                 .flatMap(raises -> Stream.of(raises.value()))

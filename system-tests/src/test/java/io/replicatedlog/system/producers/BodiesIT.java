@@ -87,6 +87,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             new Route("/api/v1/ingest/{name}/v1/logs", "application/x-protobuf", protobuf(), "HTTP/1.1 200", RECORDS),
             Route.answering("/v1/trim", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/erase", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
+            Route.answering("/v1/site", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/rules", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/consumers/{name}/set-aside", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/consumers/{name}/retry", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
@@ -98,6 +99,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             Route.answering("/v1/internal/replicate", "{\n\"message\":\"Zoë\"}", "\\\"order\\\""),
             Route.answering("/v1/internal/promise", "{\n\"Zoë\":1,\"epoch\":0}", "at least 1"),
             Route.answering("/v1/internal/question", "{\n\"Zoë\":1,\"candidate\":\"" + STRANGER + "\"}", "\\\"url\\\""),
+            Route.answering("/v1/internal/site", "{\n\"Zoë\":1}", "\\\"report\\\""),
             Route.answering("/v1/internal/stand", "{\n\"Zoë\":1,\"logId\":\"" + STRANGER + "\"}", "\\\"epoch\\\""),
             Route.answering("/test/replication_block", "{\n\"Zoë\":1,\"enable\":false}", "{\"enabled\":false}"));
 

@@ -43,6 +43,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/trim",
             "/api/v1/erase",
             "/api/v1/rules",
+            "/api/v1/site",
             "/api/v1/consumers/{name}",
             "/api/v1/consumers/{name}/set-aside",
             "/api/v1/consumers/{name}/retry",

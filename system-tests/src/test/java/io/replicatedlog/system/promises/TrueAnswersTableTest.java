@@ -51,6 +51,8 @@ class TrueAnswersTableTest {
                     "stopping",
                     "not-ready",
                     "primary-unknown",
+                    "standby",
+                    "cannot-change-site",
                     "wrong-log",
                     "outcome-unknown",
                     "log-full" -> Basis.NODE;
@@ -103,6 +105,7 @@ class TrueAnswersTableTest {
                         .filter(one -> !one.path().endsWith("/v1/logs")) // ingest, with the errors of OTLP
                         .filter(one -> !one.path().endsWith("/errors")) // changes only the memory of the primary
                         .filter(one -> !one.path().endsWith("/backup/result")) // changes only a note of one node
+                        .filter(one -> !one.path().endsWith("/site")) // SitesTest has its answers, which need two sites
                         .filter(one -> !Set.of("GET", "HEAD", "OPTIONS").contains(one.method())
                                 && one.path().startsWith("/api/v1/"))
                         .map(one -> one.method() + " " + one.path().replaceAll("\\{[a-z]+}", "[^/]+")))

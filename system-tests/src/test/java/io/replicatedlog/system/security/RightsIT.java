@@ -107,6 +107,7 @@ class RightsIT {
             GET /cluster/primary                |                                                     | ARWBETrwce*
             GET /rules                          |                                                     | ARWBETrwce*
             POST /rules                         | {}                                                  | A
+            POST /site                          | {}                                                  | A
             POST /cluster/primary               | {}                                                  | A
             POST /cluster/nodes                 | {}                                                  | A
             DELETE /cluster/nodes               |                                                     | A

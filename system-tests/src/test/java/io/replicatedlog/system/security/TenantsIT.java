@@ -56,6 +56,7 @@ class TenantsIT {
             GET /streams/log:rules | | 403 admin
             GET /ready | | 200
             POST /cluster/primary | {} | 403
+            POST /site | {} | 403
             POST /cluster/nodes | {} | 403
             DELETE /cluster/nodes?url=x | | 403
             POST /trim | {'before':ACME_ENTRY,'dryRun':true} | 403

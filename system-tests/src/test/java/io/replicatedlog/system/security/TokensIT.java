@@ -68,6 +68,7 @@ class TokensIT {
                         "GET /api/v1/internal/records",
                         "GET /api/v1/internal/committed",
                         "GET /api/v1/internal/ages",
+                        "POST /api/v1/internal/site",
                         "POST /api/v1/internal/channel/acknowledgements",
                         "POST /api/v1/internal/channel/batches"));
     }

@@ -19,20 +19,30 @@ public record Forks(List<History> logs) {
 
     static final Forks NONE = new Forks(List.of());
 
-    private static final Pattern SIGNED_LINE = Pattern.compile("(?m)^log (\\S+) forks (\\S+)$");
+    private static final String VERSION = "forks/v1";
+    private static final Pattern SIGNED_LINE = Pattern.compile("(?m)^(forks/\\S+) (\\S+) (.*)$");
 
-    /** Reads the lines of a {@link #signedText}, and ignores others. */
+    /**
+     * Reads the lines of a {@link #signedText}, and ignores others.
+     *
+     * @throws EvidenceException for a later version, which the next seal would drop
+     */
     static Forks parseSigned(String text) {
         return new Forks(SIGNED_LINE
                 .matcher(text)
                 .results()
-                .map(line -> History.parse(line.group(1), line.group(2)))
+                .map(line -> {
+                    if (!VERSION.equals(line.group(1))) {
+                        throw new EvidenceException("The checkpoint has a line " + line.group(1) + "; use a newer release");
+                    }
+                    return History.parse(line.group(2), line.group(3));
+                })
                 .toList());
     }
 
     String signedText() {
         return logs.stream()
-                .map(log -> "log " + log.logId() + " forks " + log.forksText() + "\n")
+                .map(log -> VERSION + " " + log.logId() + " " + log.forksText() + "\n")
                 .collect(joining());
     }
 
