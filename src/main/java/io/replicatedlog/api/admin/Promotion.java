@@ -1,5 +1,6 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.runtime.StandbyException;
 import static io.replicatedlog.api.admin.Commands.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -64,6 +65,7 @@ class Promotion {
     Response promote(PrimaryClient.Request request, byte[] body) {
         Member named = new Member(named(body));
 
+        StandbyException.requireActive(storage.identity().load(), config.sites());
         boolean isUnreachable = leadership.isPrimaryUnreachable();
         Optional<Member> primary = leadership.primary().filter(any -> !isUnreachable);
         Member self = new Member(config.url());
