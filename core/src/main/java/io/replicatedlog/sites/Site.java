@@ -146,8 +146,8 @@ public final class Site {
                         .thenRunAsync(changes::followSwitch, disk);
             case SiteCall.Fork fork -> CompletableFuture.runAsync(() -> changes.fork(fork), disk);
             case SiteCall.Rejoin rejoin ->
-                        CompletableFuture.runAsync(() -> hear(rejoin.active()), disk) // it may not be fenced yet
-                                .thenRunAsync(() -> changes.rejoin(rejoin), disk);
+                CompletableFuture.runAsync(() -> hear(rejoin.active()), disk) // it may not be fenced yet
+                        .thenRunAsync(() -> changes.rejoin(rejoin), disk);
         };
         return done.thenApply(_ -> report());
     }

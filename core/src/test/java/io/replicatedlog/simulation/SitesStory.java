@@ -34,7 +34,8 @@ final class SitesStory {
     SitesStory(Random random) {
         this.random = random;
         this.takesOver = random.nextInt(3) > 0;
-        this.sites = new TwoSites(random, random.nextInt(5) == 0 ? 1 : 3, random.nextInt(4) == 0 ? 1 : 3, random.nextInt(3) == 0);
+        this.sites = new TwoSites(
+                random, random.nextInt(5) == 0 ? 1 : 3, random.nextInt(4) == 0 ? 1 : 3, random.nextInt(3) == 0);
         this.time = sites.run.time;
         this.seen = sites.invariants.seen;
         this.nodes = sites.cluster.nodes;

@@ -1,18 +1,25 @@
 package io.replicatedlog.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.replicatedlog.Seeds;
 import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.SiteCall;
 import io.replicatedlog.protocol.SiteReport;
+import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.runtime.StandbyException;
-import io.replicatedlog.sites.SiteCommands.Outcome;
 import io.replicatedlog.sites.SiteCommands;
+import io.replicatedlog.sites.SiteCommands.Outcome;
 import io.replicatedlog.sites.SiteState;
+import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +29,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The rules of two sites that few random runs put to the test. Site A begins as the active one. */
 @Tag("slow")
@@ -41,16 +46,18 @@ class SitesTest {
     }
 
     private void run(int standbyNodes, Runnable test) {
-        Seeds.each(1, random -> Quiet.run(() -> {
-            sites = new TwoSites(random, 3, standbyNodes, false);
-            time = sites.run.time;
-            siteA = sites.first;
-            siteB = sites.second;
-            sites.append(siteA, 6);
-            sites.awaitEqual();
-            test.run();
-            return null;
-        }));
+        Seeds.each(
+                1,
+                random -> Quiet.run(() -> {
+                    sites = new TwoSites(random, 3, standbyNodes, false);
+                    time = sites.run.time;
+                    siteA = sites.first;
+                    siteB = sites.second;
+                    sites.append(siteA, 6);
+                    sites.awaitEqual();
+                    test.run();
+                    return null;
+                }));
     }
 
     // --- a standby
@@ -60,7 +67,9 @@ class SitesTest {
         run(() -> {
             time.runFor(10_000);
             List<Node> both = List.of(sites.awaitPrimary(siteA), siteB.getFirst());
-            assertThat(both).allSatisfy(node -> assertThat(state(node).lagMs().orElseThrow()).isLessThan(500));
+            assertThat(both)
+                    .allSatisfy(node ->
+                            assertThat(state(node).lagMs().orElseThrow()).isLessThan(500));
 
             sites.cut(true);
             time.runFor(10_000);
@@ -75,7 +84,8 @@ class SitesTest {
 
     @Test
     void shouldRejectALinearizableReadAndNameTheActiveSite() {
-        run(() -> assertThatThrownBy(() -> sites.await(siteB.getFirst().process().linearizableReads().await()))
+        run(() -> assertThatThrownBy(() -> sites.await(
+                        siteB.getFirst().process().linearizableReads().await()))
                 .cause()
                 .isInstanceOf(StandbyException.class)
                 .hasMessageContaining(siteA.getFirst().member.toString()));
@@ -96,7 +106,9 @@ class SitesTest {
             sites.await("the skip", () -> standby.log().start() == before);
 
             assertThat(standby.process().readiness().obstacle()).isPresent();
-            sites.await("a whole copy", () -> standby.process().readiness().obstacle().isEmpty());
+            sites.await(
+                    "a whole copy",
+                    () -> standby.process().readiness().obstacle().isEmpty());
             sites.invariants.checkServes(standby);
             sites.checkAll();
         });
@@ -147,7 +159,10 @@ class SitesTest {
             sites.command(siteB.getFirst(), commands -> commands.switchHere("ada"));
             sites.await("the entry", () -> first.log().end() == end);
             assertClosed(first);
-            sites.await("its copies", () -> siteA.stream().anyMatch(node -> node != first && node.log().end() == end));
+            sites.await(
+                    "its copies",
+                    () -> siteA.stream()
+                            .anyMatch(node -> node != first && node.log().end() == end));
             first.kill();
 
             sites.await("the next primary", () -> siteA.stream().anyMatch(Node::isPrimary));
@@ -159,9 +174,12 @@ class SitesTest {
     }
 
     private void assertClosed(Node primary) {
-        assertThatThrownBy(() -> primary.process().primaryLog().append(Append.of(List.of(new byte[1]), new WriteQuorum(1)), 0, Optional.empty()))
+        assertThatThrownBy(() -> primary.process()
+                        .primaryLog()
+                        .append(Append.of(List.of(new byte[1]), new WriteQuorum(1)), 0, Optional.empty()))
                 .hasMessageContaining("being switched");
-        assertThatThrownBy(() -> primary.process().primaryLog().readIndex(1_000)).hasMessageContaining("being switched");
+        assertThatThrownBy(() -> primary.process().primaryLog().readIndex(1_000))
+                .hasMessageContaining("being switched");
         assertThatThrownBy(() -> primary.process().trims().check(1)).hasMessageContaining("being switched");
     }
 
@@ -185,13 +203,17 @@ class SitesTest {
         Map<Member, Optional<UUID>> ids = new LinkedHashMap<>();
         siteB.forEach(node -> ids.put(node.member, Optional.of(node.identity().node())));
         SiteCall.Order order = new SiteCall.HandOver(
-                first.identity().logId().orElseThrow(), first.identity().members().orElseThrow().succeededBy(ids), "ada");
-        SiteReport answer = sites.await(first.process().site().receive(new SiteCall(reportOf(siteB.getFirst()), Optional.of(order))));
+                first.identity().logId().orElseThrow(),
+                first.identity().members().orElseThrow().succeededBy(ids),
+                "ada");
+        SiteReport answer = sites.await(
+                first.process().site().receive(new SiteCall(reportOf(siteB.getFirst()), Optional.of(order))));
         siteB.forEach(node -> node.process().site().receive(new SiteCall(answer, Optional.empty())));
     }
 
     private SiteReport reportOf(Node node) {
-        SiteReport nobody = new SiteReport(node.member, new UUID(0, 0), Optional.empty(), OptionalLong.empty(), Optional.empty(), List.of());
+        SiteReport nobody = new SiteReport(
+                node.member, new UUID(0, 0), Optional.empty(), OptionalLong.empty(), Optional.empty(), List.of());
         return sites.await(node.process().site().receive(new SiteCall(nobody, Optional.empty())));
     }
 
@@ -219,13 +241,16 @@ class SitesTest {
                     reportOf(siteB.getFirst()),
                     Optional.of(new SiteCall.HandOver(
                             before.logId().orElseThrow(),
-                            before.members().orElseThrow().succeededBy(Map.of(siteB.getFirst().member, Optional.empty())),
+                            before.members()
+                                    .orElseThrow()
+                                    .succeededBy(Map.of(siteB.getFirst().member, Optional.empty())),
                             "ada")));
             switchTo(siteB);
             sites.awaitEqual();
             switchTo(siteA);
 
-            assertThatThrownBy(() -> sites.await(sites.awaitPrimary(siteA).process().site().receive(late)))
+            assertThatThrownBy(() -> sites.await(
+                            sites.awaitPrimary(siteA).process().site().receive(late)))
                     .hasMessageContaining("changed its site meanwhile");
             assertThat(sites.checkAll()).isIn(siteA);
         });
@@ -246,23 +271,26 @@ class SitesTest {
     void shouldNotLetANodeThatMissedTwoSwitchesWinWithItsOldLog() {
         run(() -> {
             Node first = sites.awaitPrimary(siteA);
-            Node absent = siteA.stream().filter(node -> node != first).findFirst().orElseThrow();
-            Node third = siteA.stream().filter(node -> node != first && node != absent).findFirst().orElseThrow();
+            Node absent =
+                    siteA.stream().filter(node -> node != first).findFirst().orElseThrow();
             sites.isolate(absent, true);
             switchTo(siteB);
             sites.append(siteB, 3);
             time.runFor(SETTLE_MS);
 
-            sites.command(first, commands -> commands.switchHere("ada"));
-            sites.await("the whole log", () -> first.identity().matched() > 0);
-            third.kill();
-            sites.cluster.wire(first, absent).block(false);
-            time.runFor(SETTLE_MS);
+            sites.await(sites.command(first, commands -> commands.switchHere("ada")));
+            Identity candidate = first.identity();
 
-            assertThat(absent.identity().turn()).isEqualTo(first.identity().turn());
-            assertThat(absent.identity().isComplete() && absent.log().end() < first.log().end()).isFalse();
+            LogPosition position = absent.process()
+                    .replica()
+                    .vote(new VoteRequest(
+                            new Vote(candidate.epoch() + 1, candidate.node()),
+                            first.member.url(),
+                            candidate.logId(),
+                            candidate.members()));
+
+            assertThat(position.matched()).isZero();
             sites.isolate(absent, false);
-            third.startIfDown();
             sites.checkAll();
         });
     }
@@ -272,7 +300,8 @@ class SitesTest {
         run(() -> {
             Node behind = siteB.get(2);
             Node replaced = siteB.get(1);
-            Node stale = siteA.stream().filter(node -> !node.isPrimary()).findFirst().orElseThrow();
+            Node stale =
+                    siteA.stream().filter(node -> !node.isPrimary()).findFirst().orElseThrow();
             stale.kill();
             sites.command(siteB.getFirst(), commands -> commands.switchHere("ada"));
             sites.await("the whole log", () -> behind.identity().matched() > 0);
@@ -322,10 +351,15 @@ class SitesTest {
             sites.await("the copy", () -> longest.process().streams().knownEnd() == end);
             siteA.forEach(Node::kill);
             siteB.forEach(node -> sites.isolate(node, false));
-            siteB.subList(0, 2).forEach(node -> sites.cluster.wire(node, longest).loseLargeAnswers());
+            siteB.subList(0, 2)
+                    .forEach(node -> sites.cluster.wire(node, longest).loseLargeAnswers());
 
-            CompletableFuture<Outcome> outcome = sites.command(siteB.getFirst(), commands -> commands.takeOver(false, false));
-            sites.await("the fork", () -> siteB.stream().anyMatch(node -> !node.identity().lineage().isEmpty()));
+            CompletableFuture<Outcome> outcome =
+                    sites.command(siteB.getFirst(), commands -> commands.takeOver(false, false));
+            sites.await(
+                    "the fork",
+                    () -> siteB.stream()
+                            .anyMatch(node -> !node.identity().lineage().isEmpty()));
 
             assertThat(longest.identity().lineage().forks().getLast().offset()).isEqualTo(end);
             assertThat(longest.process().streams().knownEnd()).isEqualTo(end);
@@ -339,7 +373,9 @@ class SitesTest {
         run(() -> {
             long fork = loseEntries(() -> {});
 
-            sites.await("the fence", () -> siteA.stream().allMatch(node -> state(node).role() == SiteState.Role.FENCED));
+            sites.await(
+                    "the fence",
+                    () -> siteA.stream().allMatch(node -> state(node).role() == SiteState.Role.FENCED));
             siteA.forEach(Node::stopMachine);
             sites.cut(true);
             siteA.forEach(Node::startIfDown);
@@ -349,7 +385,9 @@ class SitesTest {
             sites.cut(false);
             Outcome outcome = rejoin(siteA);
             assertThat(outcome.nodes()).allMatch(node -> !node.saved().isEmpty());
-            assertThat(siteA).as("the nodes keep the common entries").allMatch(node -> node.log().end() >= fork);
+            assertThat(siteA)
+                    .as("the nodes keep the common entries")
+                    .allMatch(node -> node.log().end() >= fork);
             sites.checkAll();
             assertThat(sites.invariants.seen).contains("lost entries");
         });
@@ -394,7 +432,10 @@ class SitesTest {
         run(() -> {
             sites.cut(true);
             sites.command(siteB.getFirst(), commands -> commands.takeOver(false, false));
-            sites.await("the fork", () -> siteB.stream().anyMatch(node -> !node.identity().lineage().isEmpty()));
+            sites.await(
+                    "the fork",
+                    () -> siteB.stream()
+                            .anyMatch(node -> !node.identity().lineage().isEmpty()));
             siteB.forEach(Node::kill);
             sites.append(siteA, 3);
 
@@ -428,14 +469,27 @@ class SitesTest {
         run(() -> {
             Node primary = sites.awaitPrimary(siteA);
             SiteReport.Copy own = reportOf(primary).copy().orElseThrow();
-            Members drill = Members.of(List.of(siteB.getFirst().member.url())).inEpoch(99);
+            Member drill = new Member(URI.create("http://drill:8080"));
             SiteReport.Copy restored = new SiteReport.Copy(
-                    new UUID(1, 1), own.lineage().forked(own.logId(), 2), drill, 0, 2, 2, 0, SiteReport.Grade.PRIMARY);
+                    new UUID(1, 1),
+                    own.lineage().forked(own.logId(), 2),
+                    Members.of(List.of(drill.url())).inEpoch(99),
+                    0,
+                    2,
+                    2,
+                    0,
+                    SiteReport.Grade.PRIMARY);
 
             primary.process()
                     .site()
                     .receive(new SiteCall(
-                            new SiteReport(siteB.getFirst().member, new UUID(2, 2), Optional.of(restored), OptionalLong.empty(), Optional.empty(), List.of()),
+                            new SiteReport(
+                                    drill,
+                                    new UUID(2, 2),
+                                    Optional.of(restored),
+                                    OptionalLong.empty(),
+                                    Optional.empty(),
+                                    List.of()),
                             Optional.empty()));
             time.runFor(SETTLE_MS);
 

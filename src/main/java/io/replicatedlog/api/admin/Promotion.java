@@ -1,6 +1,5 @@
 package io.replicatedlog.api.admin;
 
-import io.replicatedlog.runtime.StandbyException;
 import static io.replicatedlog.api.admin.Commands.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -19,6 +18,7 @@ import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import io.replicatedlog.runtime.StandbyException;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.Storage;
 import jakarta.enterprise.context.ApplicationScoped;

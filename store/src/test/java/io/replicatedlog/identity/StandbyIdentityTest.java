@@ -1,11 +1,12 @@
 package io.replicatedlog.identity;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.replicatedlog.log.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class StandbyIdentityTest {
 

@@ -1,5 +1,7 @@
 package io.replicatedlog.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.replicatedlog.backup.BackupFile;
 import io.replicatedlog.cli.Sandbox.Result;
 import io.replicatedlog.cli.node.NodeSettings;
@@ -13,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The commands for a standby site: {@code site}, {@code status}, {@code init} and {@code restore}. */
 @Tag("slow")
@@ -46,14 +47,20 @@ class ChangeSiteTest {
         box.node.on("/site", 200, "{'changed':false,'logId':'L'," + FORK + ",'nodes':[],'silent':[]}");
 
         assertThat(box.succeed("site takeover --dry-run " + box.url))
-                .isEqualTo("A takeover would keep the entries up to offset 6, appended at 2027-01-01T10:00:00Z, of log L; nothing was changed\n");
+                .isEqualTo(
+                        "A takeover would keep the entries up to offset 6, appended at 2027-01-01T10:00:00Z, of log L; nothing was changed\n");
         assertThat(box.onTerminal("n", "site", "takeover", box.url)).contains("Not confirmed");
-        assertThat(box.node.requests).singleElement().satisfies(request -> assertThat(request.body()).contains("\"dryRun\":true"));
+        assertThat(box.node.requests)
+                .singleElement()
+                .satisfies(request -> assertThat(request.body()).contains("\"dryRun\":true"));
     }
 
     @Test
     void shouldNameTheSavedFilesAndTheSilentNodes() {
-        box.node.on("/site", 200, "{'changed':true,'logId':'M','nodes':[{'url':'http://a','saved':['/d/forked-7']}],'silent':['http://c']}");
+        box.node.on(
+                "/site",
+                200,
+                "{'changed':true,'logId':'M','nodes':[{'url':'http://a','saved':['/d/forked-7']}],'silent':['http://c']}");
 
         Result result = run("site rejoin " + box.url);
 
@@ -63,8 +70,9 @@ class ChangeSiteTest {
 
     @Test
     void shouldFailAtAStandbyOnlyIfItDoesNotFollowTheLog() {
-        String state = "{'role':'SECONDARY','url':'http://b','logId':'L','epoch':2,'start':0,'end':10,'committed':10,'members':[],"
-                + "'site':{'role':'STANDBY','lagSeconds':0.25%s,'other':[]}}";
+        String state =
+                "{'role':'SECONDARY','url':'http://b','logId':'L','epoch':2,'start':0,'end':10,'committed':10,'members':[],"
+                        + "'site':{'role':'STANDBY','lagSeconds':0.25%s,'other':[]}}";
         try (StubNode following = new StubNode();
                 StubNode cutOff = new StubNode()) {
             following.on("/cluster", 200, state.formatted(""));
@@ -84,7 +92,9 @@ class ChangeSiteTest {
         box.succeed("init @prod --add https://n3:8443 --beside https://n1:8443");
 
         Map<String, String> active = NodeSettings.read(folder.resolve("prod/n1"));
-        assertThat(active).containsEntry("REPLICATEDLOG_OTHER_SITE", STANDBY).doesNotContainKey("REPLICATEDLOG_CREATE_LOG");
+        assertThat(active)
+                .containsEntry("REPLICATEDLOG_OTHER_SITE", STANDBY)
+                .doesNotContainKey("REPLICATEDLOG_CREATE_LOG");
         assertThat(NodeSettings.read(folder.resolve("prod/n3"))).containsEntry("REPLICATEDLOG_OTHER_SITE", STANDBY);
         assertThat(NodeSettings.read(folder.resolve("prod/b2")))
                 .containsEntry("REPLICATEDLOG_NODES", STANDBY)

@@ -127,7 +127,9 @@ final class Sandbox implements AutoCloseable {
     }
 
     private List<String> arguments(String line, String folder) {
-        return Stream.of(line.split(" ")).map(word -> word.replace("@", folder).replace("%URL", url)).toList();
+        return Stream.of(line.split(" "))
+                .map(word -> word.replace("@", folder).replace("%URL", url))
+                .toList();
     }
 
     /**

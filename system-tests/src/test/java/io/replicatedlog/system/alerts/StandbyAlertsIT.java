@@ -1,6 +1,7 @@
 package io.replicatedlog.system.alerts;
 
 import static org.awaitility.Awaitility.await;
+
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;

@@ -33,7 +33,8 @@ public record Forks(List<History> logs) {
                 .results()
                 .map(line -> {
                     if (!VERSION.equals(line.group(1))) {
-                        throw new EvidenceException("The checkpoint has a line " + line.group(1) + "; use a newer release");
+                        throw new EvidenceException(
+                                "The checkpoint has a line " + line.group(1) + "; use a newer release");
                     }
                     return History.parse(line.group(2), line.group(3));
                 })
