@@ -207,7 +207,8 @@ public final class SiteCommands {
                                     parts.sites(),
                                     self,
                                     Stream.concat(Stream.of(self), answers.stream())
-                                            .toList());
+                                            .toList(),
+                                    node -> contacts.of(node).report());
                         },
                         parts.environment().disk());
     }

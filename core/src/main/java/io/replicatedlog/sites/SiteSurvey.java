@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * The answers of both sites to an operator's command, and what they allow.
  *
  * @param answers with this node's own report
+ * @param lastHeard gives the last report of a node that does not answer now
  */
-record SiteSurvey(Sites sites, SiteReport self, List<SiteReport> answers) {
+record SiteSurvey(
+        Sites sites, SiteReport self, List<SiteReport> answers, Function<Member, Optional<SiteReport>> lastHeard) {
 
     List<SiteReport> ofOwnSite() {
         return answers.stream()
@@ -38,10 +41,10 @@ record SiteSurvey(Sites sites, SiteReport self, List<SiteReport> answers) {
         return Quorum.majority(sites.own().size());
     }
 
-    /** This site as a list of members. Only the storages that exist now are sure to have lost nothing of the new turn. */
+    /** This site as a list of members. Only the storages that have existed by now are sure to have lost nothing of the new turn. */
     Map<Member, Optional<UUID>> ids() {
         Map<Member, Optional<UUID>> ids = new LinkedHashMap<>();
-        sites.own().forEach(node -> ids.put(node, Optional.empty()));
+        sites.own().forEach(node -> ids.put(node, lastHeard.apply(node).map(SiteReport::node)));
         ofOwnSite().forEach(report -> ids.put(report.sender(), Optional.of(report.node())));
         return ids;
     }

@@ -151,7 +151,10 @@ final class StandbyCopy {
             parts.storage()
                     .identity()
                     .update(own -> isStandbyOfLog.test(own) && log.end() >= end ? own.complete() : own);
-            parts.replica().trim(isStandbyOfLog, goal.start());
+            if (goal.start() > log.start()) {
+                parts.storage().storeCommitted(); // or a crash would leave that copy of the rules uncommitted
+                parts.replica().trim(isStandbyOfLog, goal.start());
+            }
         });
     }
 

@@ -71,9 +71,8 @@ record Succession(Sites sites) {
             return false;
         }
         if (own.lineage().forkFrom(theirs.logId()).isPresent()) { // a switch was quicker than this node's takeover
-            return sites.isOwn(list)
-                    && !own.members().hasHadPrimary()
-                    && list.turn() >= own.members().turn();
+            int turnOfFork = own.members().turn() - (own.members().isFenced() ? 1 : 0);
+            return sites.isOwn(list) && !own.members().hasHadPrimary() && list.turn() >= turnOfFork;
         }
         // Both logs are forks. A majority of one site follows only one of them.
         return sites.isOwn(list)

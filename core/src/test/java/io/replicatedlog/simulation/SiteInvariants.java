@@ -209,8 +209,9 @@ final class SiteInvariants {
         UUID logId = own.logId().orElseThrow();
         List<Entry> history = historyOf(own, primary.committed());
         assertThat(history).as("the log has no gap").hasSize((int) primary.committed());
+        long highestTrim = trims.values().stream().reduce(0L, Math::max);
         assertThat(history.stream()
-                        .filter(entry -> entry.offset() >= primary.log().start())
+                        .filter(entry -> entry.offset() >= highestTrim) // a trim forgets keys
                         .map(entry -> Entry.fingerprint(entry.key()))
                         .filter(key -> !key.isEmpty()))
                 .doesNotHaveDuplicates();

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -130,6 +131,12 @@ class SitesTest {
                 siteB.forEach(sites.invariants::checkServes);
                 return siteB.stream().allMatch(node -> node.log().start() == before);
             });
+            sites.cut(true);
+            siteB.forEach(Node::stopMachine);
+            siteB.forEach(Node::startIfDown);
+            siteB.forEach(sites.invariants::checkServes);
+
+            sites.cut(false);
             sites.checkAll();
         });
     }
@@ -326,6 +333,22 @@ class SitesTest {
         });
     }
 
+    @Test
+    void shouldCountANodeThatWasDownDuringTheSwitch() {
+        run(() -> {
+            Node primary = sites.awaitPrimary(siteA);
+            long end = primary.log().end();
+            siteB.getLast().kill();
+            sites.command(siteB.getFirst(), commands -> commands.switchHere("ada"));
+            sites.await("the entry", () -> primary.log().end() > end);
+
+            siteB.get(1).loseStorage();
+            siteB.forEach(Node::startIfDown);
+
+            assertThat(sites.checkAll()).isIn(siteB);
+        });
+    }
+
     // --- a takeover
 
     @Test
@@ -446,6 +469,29 @@ class SitesTest {
 
             rejoin(siteB);
             assertThat(sites.checkAll()).isIn(siteA);
+        });
+    }
+
+    @Test
+    void shouldTakeBackANodeThatHasFencedItsAbandonedFork() {
+        run(() -> {
+            Predicate<Node> hasForked = node -> !node.identity().lineage().isEmpty();
+            sites.cut(true);
+            sites.command(siteB.getFirst(), commands -> commands.takeOver(false, false));
+            sites.await("the fork", () -> siteB.stream().anyMatch(hasForked));
+            Node alone = siteB.stream().filter(hasForked).findFirst().orElseThrow();
+            List<Node> others = siteB.stream().filter(hasForked.negate()).toList();
+            others.forEach(Node::kill);
+            sites.await(sites.command(alone, SiteCommands::fence).exceptionally(_ -> null));
+            alone.kill();
+
+            sites.cut(false);
+            others.forEach(Node::startIfDown);
+            time.runFor(SETTLE_MS);
+            switchTo(others);
+            alone.startIfDown();
+
+            assertThat(sites.checkAll()).isIn(siteB);
         });
     }
 

@@ -145,6 +145,7 @@ final class TwoSites {
         int count = number % 7 == 0 ? 12 : 1; // more than one fetch of the smallest size
         String message = "message " + number + " " + "x".repeat(number % 7 == 0 ? 250 : 20);
         Runnable served = invariants.begin(primary);
+        long committed = primary.committed();
         Append.Accepted accepted = primary.process()
                 .intake()
                 .append(
@@ -163,7 +164,9 @@ final class TwoSites {
                         OptionalInt.empty());
         return accepted.outcome().thenAccept(outcome -> {
             if (outcome.satisfied()) {
-                served.run();
+                if (outcome.offset() >= committed) { // the answer to a repeated key stays true
+                    served.run();
+                }
                 invariants.acknowledged(
                         new SiteInvariants.Acknowledged(accepted.epoch().logId(), outcome.offset(), message));
             }
