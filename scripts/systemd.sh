@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
-# Runs docs/operate/production.md under systemd, for ./lab systemd: three nodes and an administrator's machine, which also makes the backups and
-# the evidence. The containers have a network of their own, with no link to the machine's. Needs root, Podman and debootstrap.
+# Runs docs/operate/production.md and standby-site.md under systemd, for ./lab systemd: three nodes, a standby, and an administrator's machine,
+# which also makes the backups and the evidence. The containers have a network of their own, with no link to the machine's. Needs root, Podman
+# and debootstrap.
+#
+#   systemd.sh STEP...
 #
 # Prints a line for each step; the output of the commands goes to target/systemd/steps.log.
 # shellcheck disable=SC2016 # the shells in the containers expand them
@@ -9,22 +12,23 @@ cd "$(dirname "$0")/.."
 
 name=replicated-log-lab-$$
 nodes=(n1 n2 n3)
-machines=("${nodes[@]}" admin)
+machines=("${nodes[@]}" b1 admin)
 kept=target/systemd
 packages=openjdk-25-jre-headless,ca-certificates-java,systemd,systemd-sysv,dbus,sudo,curl,procps,python3,rclone
 image=localhost/replicated-log-systemd:$(cksum <<<"$packages" | cut -d ' ' -f 1)
 step=prepare
+limit_seconds=300 # for each script on a machine
 
 fail() { echo "$step: FAILED: $*; see $kept" >&3; exit 1; }
 
 # on MACHINE SCRIPT: in the folder with the files of a release, and with the variables that earlier steps have exported
-on() { timeout 300 podman exec -i -w /root "$name-$1" bash -euo pipefail -c ". ./variables; $2"; }
+on() { timeout "$limit_seconds" podman exec -i -w /root "$name-$1" bash -euo pipefail -c ". ./variables; $2"; }
 
 on_nodes() { local node; for node in "${nodes[@]}"; do on "$node" "$1"; done; }
 
 # block PAGE TEXT: the example of a page that has this text
 block() {
-  awk -v text="$2" '/^```/ { if (inside && index(lines, text)) { printf "%s", lines; found = 1; exit } inside = !inside; lines = ""; next }
+  awk -v text="$2" '/^ *```/ { if (inside && index(lines, text)) { printf "%s", lines; found = 1; exit } inside = !inside; lines = ""; next }
     { lines = lines $0 "\n" } END { exit !found }' "docs/$1.md" || fail "docs/$1.md has no example with: $2"
 }
 
@@ -65,9 +69,12 @@ step_boot() {
       --volume "$PWD/target/replicated-log.jar:/root/target/replicated-log.jar:ro,z" "$image" /sbin/init
     podman exec "$name-$machine" touch /root/variables
   done
-  for machine in "${machines[@]}"; do
-    await on "$machine" 'systemctl is-active multi-user.target'
-    on "$machine" "$(block start/command-line 'sudo install -m 644 replicated-log-' | sed '/completion/d; s# replicated-log-[^ ]*# target/replicated-log.jar#')"
+  for machine in "${machines[@]}"; do await on "$machine" 'systemctl is-active multi-user.target'; done
+  # Training takes minutes, so the other machines get copies.
+  limit_seconds=900 on admin "$(block start/command-line 'sudo install -m 644 replicated-log-' |
+    sed '/completion/d; s# replicated-log-[^ ]*# target/replicated-log.jar#')"
+  for machine in "${nodes[@]}" b1; do
+    on admin 'tar -C / --format=posix -c opt usr/local/bin' | on "$machine" 'tar -C / -x'
   done
 }
 
@@ -82,14 +89,16 @@ leave() {
 
 # The steps
 
+install_node() {
+  on admin "tar -C prod -c $1" | on "$1" 'tar -x'
+  on "$1" "$(block operate/production 'cp -rT n1' | sed "s/-rT n1/-rT $1/")"
+}
+
 step_start() {
   local node
   on admin "$(block operate/production 'init prod')"
-  for node in "${nodes[@]}"; do
-    on admin "tar -C prod -c $node" | on "$node" 'tar -x'
-    on "$node" "printf '%s\n' JVM_ARGS=-XX:TieredStopAtLevel=1 >/etc/replicated-log.env"
-    on "$node" "$(block operate/production 'cp -rT n1' | sed "s/-rT n1/-rT $node/")"
-  done
+  on_nodes 'echo JVM_ARGS=-XX:TieredStopAtLevel=1 >/etc/replicated-log.env'
+  for node in "${nodes[@]}"; do install_node "$node"; done
   block operate/production 'export REPLICATEDLOG_URL' | on admin 'cat >variables'
   await on admin "$(block operate/production 'token admin')"
   await_log
@@ -236,13 +245,66 @@ step_second() {
   done
   await on admin 'replicated-log status --url https://n2:8444'
   on admin 'echo bulky | replicated-log append order-18 -w 3 --url https://n2:8444; [ "$(replicated-log read order-18 --url https://n3:8444)" = bulky ]'
+  on_nodes 'systemctl disable --now replicated-log@bulk'
+}
+
+# for_one_standby TEXT: that example of the page on the standby site, without b2 and b3
+for_one_standby() { block operate/standby-site "$1" | sed 's#,https://b[23]:8443##g'; }
+
+await_standby() { await on admin 'replicated-log status | grep "^Standby site: lag 0\.[0-9] s$"'; }
+
+# expect_drill URL MESSAGES
+expect_drill() { await on admin "[ \"\$(replicated-log read drill --url $1 | xargs)\" = '$2' ]"; }
+
+add_standby() {
+  local node
+  on admin "$(for_one_standby 'init prod --standby')"
+  for node in "${nodes[@]}"; do
+    on admin "grep ^REPLICATEDLOG_OTHER_SITE= prod/$node/node.env" |
+      on "$node" 'cat >>/etc/replicated-log.d/node.env; systemctl restart replicated-log'
+    await on admin "curl -fsS --cacert prod/ca.pem https://$node:8443/api/v1/ready"
+  done
+  on n1 'cat /etc/replicated-log.env' | on b1 'cat >/etc/replicated-log.env'
+  install_node b1
+  on admin 'echo "REPLICATEDLOG_URL+=,https://b1:8443" >>variables'
+  await_standby
+}
+
+step_standby() {
+  local node switch_back='replicated-log site switch https://n1:8443,https://n2:8443,https://n3:8443'
+  add_standby
+  on admin "$(for_one_standby 'site switch')"
+  on admin 'echo switched | replicated-log append drill --url https://b1:8443'
+  await_standby
+  on admin "$switch_back; echo back | replicated-log append drill"
+  expect_drill https://b1:8443 'switched back'
+
+  # The active site is lost, with an entry that the standby lacks.
+  on b1 'systemctl stop replicated-log'
+  on admin 'echo stranded | replicated-log append drill -w 3'
+  on_nodes 'systemctl stop --no-block replicated-log'
+  on_nodes 'systemctl stop replicated-log'
+  on b1 'systemctl start replicated-log'
+  await on admin 'curl -fsS --cacert prod/ca.pem https://b1:8443/health/started'
+  on admin "$(for_one_standby 'site takeover')"
+  on admin 'replicated-log status; echo taken | replicated-log append drill'
+
+  on_nodes 'systemctl start replicated-log'
+  for node in "${nodes[@]}"; do await on admin "curl -fsS --cacert prod/ca.pem https://$node:8443/health/started"; done
+  on admin "$(for_one_standby 'site rejoin')"
+  await on n1 'replicated-log read --backup /var/lib/replicated-log/forked-*.backup --json | grep stranded'
+  await_standby
+  on admin "$switch_back; echo home | replicated-log append drill"
+  await_log
+  expect_drill https://n1:8443 'switched back taken home'
+  expect_drill https://b1:8443 'switched back taken home'
 }
 
 rm -rf $kept && mkdir -p $kept
 exec 3>&1 >>$kept/steps.log 2>&1
 trap leave EXIT
 trap '((BASH_SUBSHELL > 0)) || fail "$(tail -n 1 $kept/steps.log)"' ERR
-for step in boot start journal guards transfer backup auditor senders mistakes restore second; do
+for step in boot "$@"; do
   echo "== $step"
   began=$SECONDS
   "step_$step"
