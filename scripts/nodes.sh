@@ -8,6 +8,7 @@ cluster=${CLUSTER_DIRECTORY:-$project/target/cluster}
 case $cluster in /*) ;; *) cluster=$PWD/$cluster ;; esac
 runtime=$project/target/liberty/wlp
 war=$runtime/usr/servers/replicated-log/apps/replicated-log.war
+second='' # the numbers of the nodes of site2, which are among those of all nodes
 
 die() { echo "${0##*/}: $*" >&2; exit 1; }
 # Refuses an invalid command line.
@@ -28,12 +29,20 @@ has_settings() { require_readable; [ -f "$cluster/settings" ]; }
 recall() {
   has_settings || die "there is no cluster; ./cluster up starts one"
   numbers=$(sed -n 's/^nodes=//p' "$cluster/settings")
+  second=$(sed -n 's/^site2=//p' "$cluster/settings")
   base_port=$(sed -n 's/^base_port=//p' "$cluster/settings")
 }
 
 nodes() {
   local number
   for number in $numbers; do echo "node$number"; done
+}
+
+site_of() { if [[ " $second " == *" ${1#node} "* ]]; then echo site2; else echo site1; fi; }
+
+nodes_of() {
+  local node
+  for node in $(nodes); do [ "$(site_of "$node")" != "$1" ] || echo "$node"; done
 }
 
 # of_process stat|args PID: the state or the command line of a process; nothing if it is hidden. Small images of Linux have no ps.
@@ -74,7 +83,7 @@ pid_of() {
   pid=$(cat "$cluster/$1/pid" 2>/dev/null) || return 0
   case $(of_process args "$pid") in
     */wlp/bin/*replicated-log*) echo "$pid" ;;
-    *cluster\ up* | *cluster\ start* | *cluster\ add* | *cluster\ dev*) echo "$pid" ;; # started by launch; becomes the server
+    *cluster\ up* | *cluster\ start* | *cluster\ add* | *cluster\ standby* | *cluster\ dev*) echo "$pid" ;; # started by launch; becomes the server
     '') ! is_alive "$pid" || echo "$pid" ;; # hidden from ps: perhaps a node
   esac
 }

@@ -43,6 +43,9 @@ is_ready() { get "$1" /health/ready | head -n 1 | grep -q ' 200 '; }
 # field NAME: the value of the first member of this name in the JSON on standard input; enough for numbers and plain text
 field() { grep -oE "\"$1\":(\"[^\"]*\"|[^\",}]*)" | head -n 1 | sed 's/^[^:]*://; s/"//g'; }
 
+# site_field NAME: what the state of a node on standard input says about its own site; nothing without a second one
+site_field() { grep -o '"site":{.*' | sed 's/"other":\[.*//' | field "$1"; }
+
 # acknowledged NODE: the offset up to which the node matches the primary, from the primary's state on standard input
 acknowledged() { sed 's/.*"secondaries"://' | tr '{' '\n' | grep -F "\"url\":\"$(urls_of "$1")\"" | field acknowledged; }
 

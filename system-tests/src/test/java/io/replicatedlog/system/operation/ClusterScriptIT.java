@@ -120,6 +120,51 @@ class ClusterScriptIT {
         assertThat(run("status").output()).containsPattern("node1 .* stopped");
     }
 
+    @Test
+    void shouldMoveTheLogBetweenTwoSites() throws Exception {
+        LogClient first = new LogClient("http://127.0.0.1:" + PORT);
+        LogClient second = new LogClient("http://127.0.0.1:" + (PORT + 1));
+        succeed("up", "0");
+        assertThat(first.append("before", 1).status()).isEqualTo(200);
+        assertThat(run("site", "switch", "site2").output()).contains("there is only one site");
+
+        assertThat(succeed("standby")).contains("node2 follows the log");
+        assertThat(second.messages()).containsExactly("before");
+        awaitStatus("node1 +site1 +PRIMARY .* up .*\nnode2 +site2 +STANDBY .* up .* [0-9.]+ s\n");
+        assertThat(run("add").output()).contains("add needs a cluster without a standby site");
+
+        succeed("site", "switch", "site2");
+        assertThat(second.append("switched", 1).status()).isEqualTo(200);
+        awaitStatus("node1 +site1 +STANDBY .*\nnode2 +site2 +PRIMARY ");
+        await().untilAsserted(() -> assertThat(first.messages()).contains("switched"));
+
+        assertThat(succeed("kill", "site2")).contains("node2 has been killed");
+        succeed("site", "takeover", "site1");
+        assertThat(first.append("taken over", 1).status()).isEqualTo(200);
+        succeed("start", "site2");
+        succeed("site", "rejoin", "site2");
+        await().untilAsserted(() -> assertThat(second.messages()).containsExactly("before", "switched", "taken over"));
+
+        assertThat(succeed("down")).contains("node1 has stopped", "node2 has stopped");
+        assertThat(succeed("up")).contains("node1 is the primary");
+        awaitStatus("node1 +site1 +PRIMARY .*\nnode2 +site2 +STANDBY ");
+        assertThat(succeed("stop", "primary")).contains("node1 has stopped");
+        succeed("down");
+        succeed("wipe");
+        assertThat(FILES).isEmptyDirectory();
+    }
+
+    private String succeed(String... arguments) throws Exception {
+        Run run = run(arguments);
+        assertThat(run.status()).as(run.output()).isZero();
+        return run.output();
+    }
+
+    private void awaitStatus(String pattern) {
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(succeed("status")).containsPattern(pattern));
+    }
+
     /** The script is suspended while the nodes start, so that node2 can take over first. */
     @Test
     void shouldMakeNode1ThePrimaryOfANewLogOnly() throws Exception {
@@ -227,6 +272,8 @@ class ClusterScriptIT {
                     kill a b,        kill takes the name of one node
                     add node4,       add takes no arguments
                     remove,          remove takes the name of one node
+                    standby 0,       standby takes the number of its nodes
+                    site switch,     site takes switch
                     backup,          backup takes one file
                     restore a b,     restore takes one file
                     down primary,    down takes no arguments
@@ -249,7 +296,7 @@ class ClusterScriptIT {
                     torture,         torture takes minutes
                     torture 1 2 3,   torture takes minutes
                     restores,        restores takes a count
-                    systemd now,     systemd takes no arguments
+                    systemd now,     systemd has no step
                     kubernetes fly,  kubernetes has no step
                     mutations,       mutations takes a package
                     soak 5,          soak takes minutes

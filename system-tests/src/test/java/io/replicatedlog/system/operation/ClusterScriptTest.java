@@ -331,6 +331,8 @@ class ClusterScriptTest {
                 "00000000000000000007.log",
                 "00000000000000000007.index",
                 "cut-3-7-of-epoch-2.log",
+                "forked-7-9-of-epoch-2.backup",
+                "forking",
                 "damaged-00000000000000000007.log")) {
             Files.createFile(data.resolve(name));
         }
