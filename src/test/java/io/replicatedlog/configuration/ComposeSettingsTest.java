@@ -20,6 +20,7 @@ class ComposeSettingsTest {
     /** The image and the files decide these. */
     private static final Set<String> FIXED = Set.of(
             "REPLICATEDLOG_NODES",
+            "REPLICATEDLOG_OTHER_SITE",
             "REPLICATEDLOG_ADVERTISED_URL",
             "HTTP_PORT",
             "HTTPS_PORT",
@@ -59,6 +60,15 @@ class ComposeSettingsTest {
                         .filter(name -> !OF_ACCESS.contains(name))
                         .toList())
                 .doesNotContainAnyElementsOf(OF_ACCESS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node4", "node5", "node6"})
+    void shouldPassTheSameSettingsToTheStandbySite(String node) throws IOException {
+        assertThat(passed("compose.standby.yaml", node))
+                .containsExactlyInAnyOrderElementsOf(passed("compose.yaml", "node1").stream()
+                        .filter(name -> !"REPLICATEDLOG_CREATE_LOG".equals(name))
+                        .toList());
     }
 
     /** Otherwise the node would start, and silently store something else than the operator has asked for. */

@@ -1,0 +1,91 @@
+# A standby site, node4 to node6, beside the nodes of compose.yaml: docker compose -f compose.yaml -f compose.standby.yaml up -d
+# See docs/operate/compose.md#a-standby-site
+
+# As in compose.yaml, whose anchors do not reach this file.
+x-node: &node
+  image: ${IMAGE:-replicated-log}
+  pull_policy: never
+  user: "${NODE_USER:-1001}"
+  mem_limit: ${NODE_MEMORY:-1g}
+  cpus: ${CPUS:-0}          # 0 is no limit
+  pids_limit: 4096
+  restart: unless-stopped
+  read_only: true
+  tmpfs: [/tmp, /logs, /opt/ol/wlp/output]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  secrets: [replicatedlog.cluster-secret]
+  stop_grace_period: 45s
+  logging: {driver: json-file, options: {max-size: 10m, max-file: "5"}}
+  healthcheck:
+    test: ["CMD", "node-is-ready", "--serving"]
+    interval: 5s
+    timeout: 6s
+    start_period: 180s
+
+x-passed: &passed {
+  ACCESS_LOG, CORS_ALLOWED_ORIGINS, HEALTHCHECK_PERIOD_MILLISECOND, HTTP_MAX_CONNECTIONS, JVM_ARGS,
+  LOG_FORMAT, LOG_LEVEL, LOG_TRACE, MP_JWT_DECRYPT_KEY_LOCATION, MP_JWT_TOKEN_COOKIE, MP_JWT_TOKEN_HEADER, MP_JWT_VERIFY_AUDIENCES,
+  MP_JWT_VERIFY_CLOCK_SKEW, MP_JWT_VERIFY_ISSUER, MP_JWT_VERIFY_PUBLICKEY, MP_JWT_VERIFY_PUBLICKEY_ALGORITHM,
+  MP_JWT_VERIFY_PUBLICKEY_LOCATION, MP_JWT_VERIFY_TOKEN_AGE, OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_EXPORTER_OTLP_PROTOCOL,
+  OTEL_TRACES_SAMPLER, OTEL_TRACES_SAMPLER_ARG, REPLICATEDLOG_BACKOFF_BASE_MS, REPLICATEDLOG_BACKOFF_CAP_MS, REPLICATEDLOG_CHANNELS,
+  REPLICATEDLOG_DEFAULT_WRITE_CONCERN, REPLICATEDLOG_DISK_RESERVE_BYTES, REPLICATEDLOG_DISK_TIMEOUT_MS,
+  REPLICATEDLOG_ELECTION_TIMEOUT_MS, REPLICATEDLOG_ERASE_BYTES_PER_SECOND, REPLICATEDLOG_ERASE_PERIOD_MS, REPLICATEDLOG_EXPIRE,
+  REPLICATEDLOG_FAILOVER, REPLICATEDLOG_IDEMPOTENCY_ENTRIES, REPLICATEDLOG_IDEMPOTENCY_MS, REPLICATEDLOG_IDLE_PROBE_MS,
+  REPLICATEDLOG_INGEST_INVALID, REPLICATEDLOG_KEEP, REPLICATEDLOG_MAX_BATCH_BYTES, REPLICATEDLOG_MAX_BATCH_ENTRIES,
+  REPLICATEDLOG_MAX_FORWARDED, REPLICATEDLOG_MAX_HELD_BACK_BYTES, REPLICATEDLOG_MAX_HELD_BACK_ENTRIES, REPLICATEDLOG_MAX_LOG_BYTES,
+  REPLICATEDLOG_MAX_MESSAGE_BYTES, REPLICATEDLOG_MAX_READERS, REPLICATEDLOG_MAX_READ_WAIT_MS, REPLICATEDLOG_MAX_REQUEST_BYTES,
+  REPLICATEDLOG_MAX_STREAMS, REPLICATEDLOG_MAX_SUBSCRIBERS, REPLICATEDLOG_MAX_WAITING_APPENDS, REPLICATEDLOG_MAX_WAIT_MS,
+  REPLICATEDLOG_PROTECT, REPLICATEDLOG_QUORUM, REPLICATEDLOG_RECORD_VERSION, REPLICATEDLOG_RECOVERY_ANSWERS,
+  REPLICATEDLOG_REPLACE_SLOW_PRIMARY, REPLICATEDLOG_RETENTION, REPLICATEDLOG_RETENTION_BYTES, REPLICATEDLOG_RETENTION_MS,
+  REPLICATEDLOG_REVOKED_FILE, REPLICATEDLOG_ROLES_CLAIM, REPLICATEDLOG_RULES_WAIT, REPLICATEDLOG_SCRUB_BYTES_PER_SECOND, REPLICATEDLOG_SCRUB_PERIOD_MS,
+  REPLICATEDLOG_SEGMENT_BYTES, REPLICATEDLOG_STORAGE, REPLICATEDLOG_SUBJECT_ROLES, REQUEST_TIMEOUT_MILLISECONDS, TELEMETRY}
+
+x-first-site: &first-site
+  REPLICATEDLOG_OTHER_SITE: &second-nodes http://node4:8080,http://node5:8080,http://node6:8080
+
+x-second-site: &second-site
+  <<: *passed
+  CLIENT_AUTHENTICATION: ${CLIENT_AUTHENTICATION:-off}
+  REPLICATEDLOG_NODES: *second-nodes
+  REPLICATEDLOG_OTHER_SITE: http://node1:8080,http://node2:8080,http://node3:8080
+  REPLICATEDLOG_CREATE_LOG: "false"
+  REPLICATEDLOG_TESTING_API_ENABLED: ${REPLICATEDLOG_TESTING_API_ENABLED:-false}
+  VARIABLE_SOURCE_DIRS: /run/secrets
+
+volumes:
+  node4:
+  node5:
+  node6:
+
+services:
+  node1:
+    environment: *first-site
+  node2:
+    environment: *first-site
+  node3:
+    environment: *first-site
+
+  node4:
+    <<: *node
+    volumes: ["node4:/data"]
+    ports: ["${BIND:-127.0.0.1}:${NODE4_PORT:-8083}:8080"]
+    environment:
+      <<: *second-site
+      REPLICATEDLOG_ADVERTISED_URL: http://node4:8080
+
+  node5:
+    <<: *node
+    volumes: ["node5:/data"]
+    ports: ["${BIND:-127.0.0.1}:${NODE5_PORT:-8084}:8080"]
+    environment:
+      <<: *second-site
+      REPLICATEDLOG_ADVERTISED_URL: http://node5:8080
+
+  node6:
+    <<: *node
+    volumes: ["node6:/data"]
+    ports: ["${BIND:-127.0.0.1}:${NODE6_PORT:-8085}:8080"]
+    environment:
+      <<: *second-site
+      REPLICATEDLOG_ADVERTISED_URL: http://node6:8080
