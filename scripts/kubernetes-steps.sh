@@ -10,6 +10,7 @@ set -Eeuo pipefail
 export KUBECONFIG=${KUBERNETES_WORK:?only ./lab kubernetes runs this script}/kubeconfig
 scheme=http port=8080 domain='' running_overlay=lab # the steps bulk and secure change them
 service=http://replicated-log:8080
+other_service='' # of a standby site
 stream=lab
 allowed_pause_ms=5000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
 overlay=kube/overlays/lab
@@ -35,19 +36,20 @@ await() {
 
 # The clients
 
-# Repeats each append with its key until it is acknowledged. Every second one goes to the stream.
+# Repeats each append with its key until it is acknowledged. Every second one goes to the stream. After a refusal, tries the other site.
 append_steadily() {
-  local count=0 run=$RANDOM last answer paths=(append "streams/$stream")
+  local count=0 run=$RANDOM last answer paths=(append "streams/$stream") site=0 sites=("$service" "${other_service:-$service}")
   last=$(now_ms)
   until [ -e stop ]; do
     answer=$(curl -sS --connect-timeout 1 --max-time 3 -w ' %{http_code}' -H "Idempotency-Key: $step-$run-$count" \
-      --json "{\"message\":\"$step-$run-$count\"}" "$service/api/v1/${paths[count % 2]}" 2>&1) || true
+      --json "{\"message\":\"$step-$run-$count\"}" "${sites[site]}/api/v1/${paths[count % 2]}" 2>&1) || true
     if [[ $answer =~ \"offset\":([0-9]+).*\ 200$ ]]; then
       echo "${BASH_REMATCH[1]} $step-$run-$count" >>acknowledged
       TZ=UTC printf '%d ms, until append %d at %(%T)T UTC\n' $(($(now_ms) - last)) $((count + 1)) -1 >>pauses
       last=$(now_ms) count=$((count + 1))
     else
       echo "${answer//$'\n'/}" >>refusals
+      site=$((1 - site))
     fi
     sleep 0.2
   done
@@ -366,7 +368,54 @@ manual() { sed -n "/^$1/,/^\`\`\`/p" kube/README.md | sed '$d' | grep .; }
 follow() {
   local commands
   commands=$(manual 'rjob()' && manual "$1")
-  timeout 300 bash -eo pipefail -c "$commands"
+  timeout 600 bash -eo pipefail -c "$commands"
+}
+
+# change_site TEXT: runs the command of the README's row that begins so
+change_site() { timeout 120 bash -ec "$(manual 'rsite()' && grep "^| $1" kube/README.md | cut -d '`' -f 2 | grep .)"; }
+
+has_role() { [ "$(get "$1/api/v1/cluster" | jq -r .site.role)" = "$2" ]; }
+
+add_standby() {
+  mkdir -p kube/overlays/YOURS
+  cat >kube/overlays/YOURS/kustomization.yaml <<END
+resources: [../$running_overlay]
+$(grep -o 'components: [^`]*/active-site]' kube/README.md)
+END
+  sed -i 's/# \(- .*trusted-network\)/\1/' kube/overlays/standby/kustomization.yaml
+  cat >>kube/overlays/standby/kustomization.yaml <<END
+      - {op: replace, path: /spec/minReadySeconds, value: 2}
+      - {op: replace, path: /spec/template/spec/containers/0/resources/requests, value: {cpu: 100m}}
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: JVM_ARGS, value: "-Xmx256m -XX:TieredStopAtLevel=1"}}
+images: [{name: replicated-log, newName: localhost/replicated-log-lab, newTag: $(tag)}]
+END
+  follow 'kubectl create namespace replicated-log-standby'
+}
+
+# Uses the log of the step start. The standby has every entry when the active site goes, so that none may be missing.
+step_standby() {
+  local standby=http://replicated-log-0.replicated-log-standby.replicated-log-standby.svc.cluster.local:8080
+  other_service=http://replicated-log.replicated-log-standby.svc.cluster.local:8080
+  start_clients
+  add_standby
+  change_site 'switch to'
+  has_role $standby ACTIVE || fail "the standby is not active after the switch"
+  await has_more_lines acknowledged $(($(wc -l <acknowledged) + 5))
+  change_site 'switch back'
+  stop_clients
+  check_quorum
+
+  await get "$standby/api/v1/entries/$(tail -n 1 acknowledged | cut -d ' ' -f 1)"
+  kubectl scale statefulset/replicated-log --replicas=0
+  kubectl wait --for=delete pod -l app.kubernetes.io/name=replicated-log --timeout=2m
+  change_site 'take over'
+  start_clients
+  kubectl scale statefulset/replicated-log --replicas=3
+  await change_site rejoin
+  rolled_out
+  await change_site 'switch back' # cluster DNS may hide a new pod for 30 s
+  has_role "$(node 0)" ACTIVE || fail "the first site is not active again"
+  other_service=''
 }
 
 as_postgres() { env --chdir=/ setpriv --reuid postgres --regid postgres --clear-groups "$@" 3>&-; }
@@ -507,7 +556,7 @@ trap '((BASH_SUBSHELL > 0)) || fail "$BASH_COMMAND: $(tail -n 1 steps.log)"' ERR
 for step in "$@"; do
   echo "== $step"
   began=$SECONDS
-  [[ $step == start || $step == bulk || $step == secure ]] || start_clients # these begin a log
+  [[ $step == start || $step == bulk || $step == secure || $step == standby ]] || start_clients # these start their own
   "step_$step"
   stop_clients
   check_reads

@@ -24,6 +24,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfigReader;
 import java.io.IOException;
@@ -57,6 +58,7 @@ class KustomizationTest {
     private static final Path DATABASES = MONITORED.resolveSibling("databases");
     private static final Path RESTORE = OVERLAYS.resolve("restore");
     private static final Path SECURE = OVERLAYS.resolve("secure");
+    private static final Path STANDBY = OVERLAYS.resolve("standby");
     private static final Path BACKUPS_CLAIM = Path.of("kube/components/backup/claim.yaml");
     private static final String NAME = "app.kubernetes.io/name";
     private static final String OUTBOX = "replicated-log-outbox";
@@ -65,11 +67,11 @@ class KustomizationTest {
 
     private final KubernetesSerialization kubernetes = new KubernetesSerialization();
 
-    /** The overlays that run nodes without TLS. */
+    /** The overlays that create a log without TLS. */
     private static List<Path> overlays() throws IOException {
         try (Stream<Path> folders = Files.list(OVERLAYS)) {
             return Stream.concat(
-                            folders.filter(not(List.of(RESTORE, SECURE)::contains))
+                            folders.filter(not(List.of(RESTORE, SECURE, STANDBY)::contains))
                                     .sorted(),
                             Stream.of(MONITORED, COMPLETE))
                     .toList();
@@ -101,6 +103,38 @@ class KustomizationTest {
         assertThat(node.storage().rules().rules())
                 .hasToString("[keep forever, protect audit-*, protect consumer:*, protect order-*, protect outbox:*]");
         assertThat(node.forbidsEmptyLog()).isTrue();
+    }
+
+    @Test
+    void shouldNameEachSiteInTheSettingsOfTheOther() throws Exception {
+        List<HasMetadata> active = render(MONITORED.resolveSibling("active"));
+        List<HasMetadata> standby = render(STANDBY);
+
+        assertIsSiteBeside(active, standby);
+        assertIsSiteBeside(standby, active);
+    }
+
+    private static void assertIsSiteBeside(List<HasMetadata> site, List<HasMetadata> other) {
+        StatefulSet set = named(site, StatefulSet.class, "replicated-log");
+        StatefulSet otherSet = named(other, StatefulSet.class, "replicated-log");
+        Service names = named(site, Service.class, set.getSpec().getServiceName());
+        String otherNamespace =
+                Optional.ofNullable(otherSet.getMetadata().getNamespace()).orElse("default");
+        NodeConfig node = config(site, set, 0);
+
+        assertThat(site).allSatisfy(object -> assertThat(unknownFields(object)).isEmpty());
+        assertThat(node.url()).hasHost("replicated-log-0." + names.getMetadata().getName());
+        assertThat(node.members()).hasSize(set.getSpec().getReplicas()).contains(node.url());
+        assertThat(node.sites().other())
+                .map(Member::url)
+                .isEqualTo(config(other, otherSet, 0).members());
+        assertThat(node.forbidsEmptyLog()).isTrue();
+        assertThat(set.getSpec().getTemplate().getSpec().getDnsConfig().getSearches())
+                .containsExactly(otherNamespace + ".svc.cluster.local");
+        assertThat(named(site, NetworkPolicy.class, "replicated-log-sites")
+                        .getSpec()
+                        .getPolicyTypes())
+                .containsExactly("Ingress", "Egress");
     }
 
     @Test
