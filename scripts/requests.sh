@@ -55,13 +55,17 @@ changes() {
   grep -o '{"at":"[^}]*"epoch"[^}]*}' | sed 's/{"at":"\([^"]*\)","epoch":\([0-9]*\)\(,"primary":"\([^"]*\)"\)*}/\1 \2 \4/'
 }
 
+# is_passive: succeeds if the state on standard input is of a standby or fenced site, whose last primary is not that of the log
+is_passive() { [[ $(site_field role) =~ STANDBY|FENCED ]]; }
+
 # newest_state: the state of the node that knows the latest epoch, and in it the latest change; the primary itself knows best since when
-# it leads. Nothing if no node answers.
+# it leads. Nothing if no node of the active site answers.
 newest_state() {
   local node answer since epoch url rank newest='' state=''
   for node in $(nodes); do
     [ -n "$(pid_of "$node")" ] || continue
     answer=$(get "$(port_of "$node")" /api/v1/cluster)
+    ! is_passive <<<"$answer" || continue
     read -r since epoch url <<<"$(changes <<<"$answer" | head -n 1)"
     rank=$(printf '%020d' "$epoch")/$([ "$(field role <<<"$answer")" = PRIMARY ] && echo 1 || echo 0)/$since
     [[ -z $since || $rank < $newest ]] || newest=$rank state=$answer
