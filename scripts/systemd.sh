@@ -32,16 +32,25 @@ block() {
     { lines = lines $0 "\n" } END { exit !found }' "docs/$1.md" || fail "docs/$1.md has no example with: $2"
 }
 
-# await COMMAND...: until it succeeds, for three minutes at most
+# await COMMAND...: until it succeeds, for ten minutes at most
 await() {
-  local deadline=$((SECONDS + 180))
+  local deadline=$((SECONDS + 600))
   until "$@"; do
     ((SECONDS < deadline)) || fail "gave up waiting for: $*"
     sleep 1
   done
 }
 
-await_log() { await on admin '[ "$(replicated-log status | grep -c " healthy ")" = 3 ]'; }
+# await_nodes PATH NODE...: with curl, because a loop of Java commands would take the processor from the nodes that start
+await_nodes() {
+  local node
+  for node in "${@:2}"; do await on admin "curl -fsS --max-time 20 -o /dev/null --cacert prod/ca.pem https://$node:8443$1"; done
+}
+
+await_log() {
+  await_nodes /api/v1/ready "${nodes[@]}"
+  await on admin '[ "$(replicated-log status | grep -c " healthy ")" = 3 ]'
+}
 
 # The machines
 
@@ -70,12 +79,16 @@ step_boot() {
     podman exec "$name-$machine" touch /root/variables
   done
   for machine in "${machines[@]}"; do await on "$machine" 'systemctl is-active multi-user.target'; done
-  # Training takes minutes, so the other machines get copies.
-  limit_seconds=900 on admin "$(block start/command-line 'sudo install -m 644 replicated-log-' |
-    sed '/completion/d; s# replicated-log-[^ ]*# target/replicated-log.jar#')"
-  for machine in "${nodes[@]}" b1; do
-    on admin 'tar -C / --format=posix -c opt usr/local/bin' | on "$machine" 'tar -C / -x'
-  done
+  on admin "$(installation | grep -v ' train$')"
+  copy_installation
+}
+
+installation() { block start/command-line 'sudo install -m 644 replicated-log-' | sed '/completion/d; s# replicated-log-[^ ]*# target/replicated-log.jar#'; }
+
+# With the times of the files, which the caches depend on.
+copy_installation() {
+  local machine
+  for machine in "${nodes[@]}" b1; do on admin 'tar -C / --format=posix -c opt usr/local/bin' | on "$machine" 'tar -C / -x'; done
 }
 
 leave() {
@@ -89,6 +102,12 @@ leave() {
 
 # The steps
 
+# It takes minutes, so the other machines get copies.
+step_train() {
+  limit_seconds=900 on admin "$(installation | grep ' train$')"
+  copy_installation
+}
+
 install_node() {
   on admin "tar -C prod -c $1" | on "$1" 'tar -x'
   on "$1" "$(block operate/production 'cp -rT n1' | sed "s/-rT n1/-rT $1/")"
@@ -100,6 +119,7 @@ step_start() {
   on_nodes 'echo JVM_ARGS=-XX:TieredStopAtLevel=1 >/etc/replicated-log.env'
   for node in "${nodes[@]}"; do install_node "$node"; done
   block operate/production 'export REPLICATEDLOG_URL' | on admin 'cat >variables'
+  await_nodes /api/v1/ready "${nodes[@]}"
   await on admin "$(block operate/production 'token admin')"
   await_log
   on admin "$(block operate/production 'token orders')"
@@ -262,16 +282,17 @@ add_standby() {
   for node in "${nodes[@]}"; do
     on admin "grep ^REPLICATEDLOG_OTHER_SITE= prod/$node/node.env" |
       on "$node" 'cat >>/etc/replicated-log.d/node.env; systemctl restart replicated-log'
-    await on admin "curl -fsS --cacert prod/ca.pem https://$node:8443/api/v1/ready"
+    await_nodes /api/v1/ready "$node"
   done
   on n1 'cat /etc/replicated-log.env' | on b1 'cat >/etc/replicated-log.env'
   install_node b1
   on admin 'echo "REPLICATEDLOG_URL+=,https://b1:8443" >>variables'
+  await_nodes /api/v1/ready b1
   await_standby
 }
 
 step_standby() {
-  local node switch_back='replicated-log site switch https://n1:8443,https://n2:8443,https://n3:8443'
+  local switch_back='replicated-log site switch https://n1:8443,https://n2:8443,https://n3:8443'
   add_standby
   on admin "$(for_one_standby 'site switch')"
   on admin 'echo switched | replicated-log append drill --url https://b1:8443'
@@ -285,12 +306,12 @@ step_standby() {
   on_nodes 'systemctl stop --no-block replicated-log'
   on_nodes 'systemctl stop replicated-log'
   on b1 'systemctl start replicated-log'
-  await on admin 'curl -fsS --cacert prod/ca.pem https://b1:8443/health/started'
+  await_nodes /health/started b1
   on admin "$(for_one_standby 'site takeover')"
   on admin 'replicated-log status; echo taken | replicated-log append drill'
 
   on_nodes 'systemctl start replicated-log'
-  for node in "${nodes[@]}"; do await on admin "curl -fsS --cacert prod/ca.pem https://$node:8443/health/started"; done
+  await_nodes /health/started "${nodes[@]}"
   on admin "$(for_one_standby 'site rejoin')"
   await on n1 'replicated-log read --backup /var/lib/replicated-log/forked-*.backup --json | grep stranded'
   await_standby
