@@ -274,7 +274,7 @@ for_one_standby() { block operate/standby-site "$1" | sed 's#,https://b[23]:8443
 await_standby() { await on admin 'replicated-log status | grep "^Standby site: lag 0\.[0-9] s$"'; }
 
 # expect_drill URL MESSAGES
-expect_drill() { await on admin "[ \"\$(replicated-log read drill --url $1 | xargs)\" = '$2' ]"; }
+expect_drill() { await on admin "[ \"\$(replicated-log read drill --level committed --url $1 | xargs)\" = '$2' ]"; }
 
 add_standby() {
   local node

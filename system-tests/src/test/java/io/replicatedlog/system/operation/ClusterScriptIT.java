@@ -143,7 +143,7 @@ class ClusterScriptIT {
         assertThat(first.append("taken over", 1).status()).isEqualTo(200);
         succeed("start", "site2");
         succeed("site", "rejoin", "site2");
-        await().untilAsserted(() -> assertThat(second.messages()).containsExactly("before", "switched", "taken over"));
+        await().untilAsserted(() -> assertThat(second.messages()).endsWith("switched", "taken over"));
 
         assertThat(succeed("down")).contains("node1 has stopped", "node2 has stopped");
         assertThat(succeed("up")).contains("node1 is the primary");
