@@ -312,6 +312,7 @@ step_standby() {
 
   on_nodes 'systemctl start replicated-log'
   await_nodes /health/started "${nodes[@]}"
+  await on admin '[ "$(replicated-log status | grep -c "^  https://n.:8443: fenced")" = 3 ]'
   on admin "$(for_one_standby 'site rejoin')"
   await on n1 'replicated-log read --backup /var/lib/replicated-log/forked-*.backup --json | grep stranded'
   await_standby
