@@ -43,6 +43,9 @@ is_ready() { get "$1" /health/ready | head -n 1 | grep -q ' 200 '; }
 # field NAME: the value of the first member of this name in the JSON on standard input; enough for numbers and plain text
 field() { grep -oE "\"$1\":(\"[^\"]*\"|[^\",}]*)" | head -n 1 | sed 's/^[^:]*://; s/"//g'; }
 
+# site_field NAME: what the state of a node on standard input says about its own site; nothing without a second one
+site_field() { grep -o '"site":{.*' | sed 's/"other":\[.*//' | field "$1"; }
+
 # acknowledged NODE: the offset up to which the node matches the primary, from the primary's state on standard input
 acknowledged() { sed 's/.*"secondaries"://' | tr '{' '\n' | grep -F "\"url\":\"$(urls_of "$1")\"" | field acknowledged; }
 
@@ -52,13 +55,17 @@ changes() {
   grep -o '{"at":"[^}]*"epoch"[^}]*}' | sed 's/{"at":"\([^"]*\)","epoch":\([0-9]*\)\(,"primary":"\([^"]*\)"\)*}/\1 \2 \4/'
 }
 
+# is_passive: succeeds if the state on standard input is of a standby or fenced site, whose last primary is not that of the log
+is_passive() { [[ $(site_field role) =~ STANDBY|FENCED ]]; }
+
 # newest_state: the state of the node that knows the latest epoch, and in it the latest change; the primary itself knows best since when
-# it leads. Nothing if no node answers.
+# it leads. Nothing if no node of the active site answers.
 newest_state() {
   local node answer since epoch url rank newest='' state=''
   for node in $(nodes); do
     [ -n "$(pid_of "$node")" ] || continue
     answer=$(get "$(port_of "$node")" /api/v1/cluster)
+    ! is_passive <<<"$answer" || continue
     read -r since epoch url <<<"$(changes <<<"$answer" | head -n 1)"
     rank=$(printf '%020d' "$epoch")/$([ "$(field role <<<"$answer")" = PRIMARY ] && echo 1 || echo 0)/$since
     [[ -z $since || $rank < $newest ]] || newest=$rank state=$answer
