@@ -114,7 +114,7 @@ public class Feed {
      *
      * @param limit the maximum number of entries, from 1 to 10,000
      * @param level {@link Level#LINEARIZABLE}; or {@link Level#COMMITTED}, which any node can answer alone, possibly
-     *     without the newest entries
+     *     without the newest entries. After 10 s without new entries, the client asks another node
      * @return completes exceptionally with a {@link RefusedException} of the type {@code trimmed} if entries after the
      *     bookmark were trimmed, or may have been. A read from {@link Bookmark#START} sets {@link FeedPage#trimmed} instead
      * @throws IllegalArgumentException for {@link Level#LOCAL}
@@ -274,7 +274,13 @@ public class Feed {
     }
 
     private CompletableFuture<FeedPage> page(String from, Bookmark place, int limit, Level level) {
-        return fetch(from, place, limit, level, FeedPages.Unparsed::parse);
+        return fetch(from, place, limit, level, unparsed -> {
+            FeedPage page = unparsed.parse();
+            if (level == Level.COMMITTED) {
+                reader.showed(page.committed());
+            }
+            return page;
+        });
     }
 
     /** @param from the value of the parameter; empty for the first entry that the log still has */

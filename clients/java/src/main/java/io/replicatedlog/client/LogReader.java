@@ -119,6 +119,11 @@ final class LogReader {
         return blockingDecisions;
     }
 
+    /** As {@link io.replicatedlog.client.internal.http.Route#showed}. */
+    void showed(long committed) {
+        nodes.route().showed(committed, nodes.time().nowMs());
+    }
+
     void passed(Position entry) {
         witness.accept(entry);
     }

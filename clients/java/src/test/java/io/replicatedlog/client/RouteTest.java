@@ -23,6 +23,20 @@ class RouteTest {
     }
 
     @Test
+    void shouldLeaveANodeWhoseLogStandsStill() {
+        int first = node(0);
+        route.showed(5, 0);
+        route.showed(6, 20_000);
+        route.showed(6, 29_999);
+        assertThat(node(29_999)).isEqualTo(first);
+
+        route.showed(6, 30_000);
+        route.showed(6, 39_999);
+
+        assertThat(node(39_999)).isEqualTo((first + 1) % 3);
+    }
+
+    @Test
     void shouldTryEveryNodeBeforeWaiting() {
         Set<Integer> asked = new HashSet<>();
         for (int i = 0; i < 3; i++) {

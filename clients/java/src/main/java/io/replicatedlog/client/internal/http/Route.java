@@ -26,6 +26,9 @@ public final class Route {
     /** The time during which nodes may forward appends, after no node has accepted one itself. */
     private static final long FORWARDING_MS = 60_000;
 
+    /** The time for which a node may answer committed reads without news. */
+    private static final long WITHOUT_NEWS_MS = 10_000;
+
     private final RandomGenerator random;
 
     /** The earliest time of the next request, for each node. */
@@ -43,6 +46,11 @@ public final class Route {
     private long epoch;
 
     private long forwardingUntilMs = Long.MIN_VALUE;
+
+    /** The committed end in the last committed read, and since when the present node has shown it. */
+    private long shownEnd = -1;
+
+    private long shownSinceMs;
 
     /**
      * The target of the next request.
@@ -71,6 +79,20 @@ public final class Route {
         redirects = 0;
         Arrays.fill(notBeforeMs, Long.MIN_VALUE);
         Arrays.fill(failures, 0);
+    }
+
+    /**
+     * Records the committed end that a node has shown alone. If it stands still, the next node gets its turn, because a node or a standby
+     * site that is cut off answers for ever.
+     */
+    public synchronized void showed(long committed, long nowMs) {
+        if (committed != shownEnd) {
+            shownEnd = committed;
+            shownSinceMs = nowMs;
+        } else if (nowMs - shownSinceMs >= WITHOUT_NEWS_MS) {
+            node = (node + 1) % failures.length;
+            shownSinceMs = nowMs;
+        }
     }
 
     /**
