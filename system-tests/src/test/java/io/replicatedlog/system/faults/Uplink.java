@@ -73,6 +73,11 @@ public final class Uplink {
         host.dropIncoming(DEVICE, "-s " + sender.address() + " " + NodeNamespace.LARGE);
     }
 
+    /** Drops every packet that this host receives from another one. The sender gets no error. */
+    public void loseAllFrom(Uplink sender) {
+        host.dropIncoming(DEVICE, "-s " + sender.address());
+    }
+
     /** Drops a random share, from 0 to 1, of the packets that this host receives from the others. */
     public void lose(double share) {
         host.dropIncoming(DEVICE, "-m statistic --mode random --probability " + share);

@@ -13,6 +13,8 @@ import io.replicatedlog.postgres.messaging.Outbox;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.SecuredCluster;
+import io.replicatedlog.system.fixture.Tokens;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A service with plain JDBC. Its table {@code effects} has no constraint, so it shows every duplicate. It knows only a secondary. */
+/** A service with plain JDBC. Its table {@code effects} has no constraint, so it shows every duplicate. */
 final class JdbcService implements AutoCloseable {
 
     static final ConsumerOptions QUICK = new ConsumerOptions().positionPeriod(Duration.ofSeconds(1));
@@ -34,16 +36,26 @@ final class JdbcService implements AutoCloseable {
     private final HikariDataSource pool;
     private final ServiceJobs relay;
 
+    /** The service knows only a secondary. */
     JdbcService(String name, Postgres.Db db, SecuredCluster cluster) {
+        this(
+                name,
+                db,
+                DatabaseCommands.secondaryOf(cluster),
+                cluster.stores.directory().resolve("authority.pem"),
+                cluster.tokens);
+    }
+
+    JdbcService(String name, Postgres.Db db, String urls, Path authority, Tokens tokens) {
         this.db = db;
         db.sql("CREATE TABLE effects (n serial, text text);" + new Schema("inbox", "inbox").script());
         Map<String, String> values = Map.of(
                 "replicatedlog.client.nodes",
-                DatabaseCommands.secondaryOf(cluster),
+                urls,
                 "replicatedlog.client.ca-file",
-                cluster.stores.directory() + "/authority.pem",
+                authority.toString(),
                 "replicatedlog.client.token",
-                cluster.tokens.named(
+                tokens.named(
                         name,
                         "log-consumer:" + name,
                         "log-reader:order-*",

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomRestoresIT {
 
     /** As in the manual. */
-    private static final String LOST_EVENTS = """
+    static final String LOST_EVENTS = """
             SELECT log_offset FROM inbox l WHERE consumer ^@ 'billing/lost/' AND NOT EXISTS (
                 SELECT FROM inbox WHERE event_key = l.event_key AND consumer = replace(l.consumer, '/lost/', '/back/'))""";
 
