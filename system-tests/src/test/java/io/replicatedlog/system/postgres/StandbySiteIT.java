@@ -60,6 +60,7 @@ class StandbySiteIT {
 
     private static final int NODES = 3;
     private static final Duration ROUND_TRIP = Duration.ofMillis(100);
+    private static final Map<String, String> SETTINGS = Map.of("REPLICATEDLOG_ERASE_PERIOD_MS", "1000");
     private static final int BULK_BYTES = 6_000_000;
     private static final String LAG = "replicatedlog_standby_lag_seconds";
     private static final String ERASED = "ada@example.org";
@@ -95,7 +96,7 @@ class StandbySiteIT {
                 .map(uplink -> new Place(uplink.address(), uplink.launcher(), Map.of()))
                 .toList();
         sites = started(
-                new SecuredSites("sites", Map.of(), places.subList(0, NODES), places.subList(NODES, 2 * NODES)));
+                new SecuredSites("sites", SETTINGS, places.subList(0, NODES), places.subList(NODES, 2 * NODES)));
         home = sites.home;
         away = sites.away;
         revokedToken = sites.tokens.named("leaked", "log-reader");
