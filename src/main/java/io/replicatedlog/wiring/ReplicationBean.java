@@ -7,6 +7,7 @@ import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.LastContact;
 import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.metrics.ElectionMeters;
@@ -227,11 +228,15 @@ public class ReplicationBean {
 
     /**
      * Building the first REST client of a kind, and the first heartbeat between two nodes, each take a tenth of a second or more.
-     * Neither must be a part of a fail-over.
+     * Neither must be a part of a fail-over, or of a standby site's first election.
      */
     private void openClients() {
-        node.storage().identity().load().members().stream()
-                .flatMap(members -> members.without(new Member(config.url())).stream())
+        Identity own = node.storage().identity().load();
+        List<Member> members = config.sites().isStandby(own)
+                ? config.sites().own()
+                : own.members().map(Members::list).orElse(List.of());
+        members.stream()
+                .filter(member -> !member.equals(new Member(config.url())))
                 .filter(opened::add)
                 .forEach(member -> threads.execute(() -> {
                     peers.peer(member);
@@ -254,6 +259,9 @@ public class ReplicationBean {
                             members.without(new Member(config.url())),
                             Quorum.of(members.list().size(), config.quorum())),
                     lastContact::follows);
+        }
+        if (node.site().isUpToDate()) {
+            openClients();
         }
     }
 

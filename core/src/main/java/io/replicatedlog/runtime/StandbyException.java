@@ -16,7 +16,8 @@ public final class StandbyException extends ReplicatedLogException {
     private final transient List<Member> active;
 
     private StandbyException(String state, List<Member> active) {
-        super("This site is " + state + "; send this request to the other site: " + active);
+        super("This site is " + state
+                + ", and serves reads only up to the level committed. Send this request to the other site: " + active);
         this.active = active;
     }
 

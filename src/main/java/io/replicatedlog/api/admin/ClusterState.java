@@ -34,6 +34,7 @@ import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.rulebook.Rule;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.StandbyException;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.Storage;
@@ -257,7 +258,12 @@ class ClusterState {
                 known.node().toString(),
                 ProductVersion.TEXT,
                 isLed ? null : mode(),
-                isLed ? null : readOnlyMode.reason().orElse(null),
+                isLed
+                        ? null
+                        : StandbyException.at(known, config.sites())
+                                .map(Throwable::getMessage)
+                                .or(readOnlyMode::reason)
+                                .orElse(null),
                 leading.map(ChangeDocument::primary).orElse(null),
                 leading.map(ChangeDocument::at).orElse(null),
                 changes(),
