@@ -1,5 +1,7 @@
 package io.replicatedlog.system.benchmark;
 
+import java.util.stream.DoubleStream;
+import java.util.function.DoubleSupplier;
 import static io.replicatedlog.cli.EmbeddedCommand.embedded;
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static io.replicatedlog.system.benchmark.StandbyLoad.CONNECTIONS;
@@ -74,10 +76,12 @@ class StandbyBenchmark {
             StandbyPair pair = new LogWithStandby(sites, sites.home.awaitPrimary());
             // The compiler starves under full load.
             new StandbyLoad(pair).peak(2, WARM_UP_SECONDS);
-            double peak = measureWithStandby(pair);
+            measureWithStandby(pair);
             measureSwitches(sites);
             sayMemory(sites);
-            measureWithoutStandby(new LogWithStandby(sites, sites.home.awaitPrimary()), peak);
+            StandbyPair afterSwitches = new LogWithStandby(sites, sites.home.awaitPrimary());
+            new StandbyLoad(afterSwitches).peak(2, WARM_UP_SECONDS); // another node may be the primary now
+            measureWithoutStandby(afterSwitches);
         }
     }
 
@@ -86,12 +90,12 @@ class StandbyBenchmark {
         try (Postgres primary = new Postgres();
                 PostgresWithStandby pair = new PostgresWithStandby(primary)) {
             say("PostgreSQL, 1 primary and 1 standby, without TLS");
-            measureWithoutStandby(pair, measureWithStandby(pair));
+            measureWithStandby(pair);
+            measureWithoutStandby(pair);
         }
     }
 
-    /** Returns the peak with a working standby. */
-    private static double measureWithStandby(StandbyPair pair) throws SQLException {
+    private static void measureWithStandby(StandbyPair pair) throws SQLException {
         StandbyLoad load = new StandbyLoad(pair);
         load.peak(CONNECTIONS, SECONDS);
         List<Double> working = new ArrayList<>();
@@ -120,15 +124,14 @@ class StandbyBenchmark {
                 StandbyLoad.PERIOD_MS,
                 medianOf(lags, Lag::p50Ms),
                 medianOf(lags, Lag::p99Ms));
-        return peak;
     }
 
-    private static void measureWithoutStandby(StandbyPair pair, double peak) {
-        pair.endStandby();
+    private static void measureWithoutStandby(StandbyPair pair) {
         StandbyLoad load = new StandbyLoad(pair);
-        double alone = median(IntStream.range(0, ROUNDS)
-                .mapToDouble(_ -> load.peak(CONNECTIONS, SECONDS))
-                .toArray());
+        DoubleSupplier measure = () -> median(DoubleStream.generate(() -> load.peak(CONNECTIONS, SECONDS)).limit(ROUNDS).toArray());
+        double peak = measure.getAsDouble();
+        pair.endStandby();
+        double alone = measure.getAsDouble();
         say("  appends after the standby has ended: %,.0f/s, %.0f %% of those with it", alone, 100 * alone / peak);
     }
 
