@@ -445,6 +445,7 @@ public final class ReplicatedLogNode {
                 rulesWriter,
                 members,
                 liveness,
+                readOnlyMode,
                 connections::peer,
                 this::moved,
                 new SiteParts.Environment(
@@ -693,8 +694,8 @@ public final class ReplicatedLogNode {
 
     /** Takes part in the cluster from now on; called once. */
     public void start() {
-        leadership.start();
         site.start();
+        leadership.start();
         runtime.scheduler()
                 .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         repeatOnDisk(runtime.keysMs(), this::measureAges);

@@ -22,7 +22,9 @@ public class ReadOnlyMode {
         /** Too few secondaries have room on their disks. */
         ROOM,
         /** This primary is transferring its leadership to another node. */
-        TRANSFER
+        TRANSFER,
+        /** The other site may have taken over, or has a log that this one has lost. */
+        SITE
     }
 
     private final Reasons<Cause> reasons = new Reasons<>(Cause.class);
@@ -46,6 +48,7 @@ public class ReadOnlyMode {
             case QUORUM -> "no quorum";
             case ROOM -> "disks are full";
             case TRANSFER -> "leadership is being transferred";
+            case SITE -> "the other site may have the log";
         });
     }
 

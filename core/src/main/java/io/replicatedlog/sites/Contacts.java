@@ -131,13 +131,23 @@ final class Contacts {
 
     /** Calls the nodes of both sites, and completes with the answers that come within one period. */
     CompletionStage<List<SiteReport>> survey() {
-        List<CompletableFuture<SiteReport>> answers = Stream.concat(ownSite().stream(), otherSite().stream())
-                .map(node -> call(node, Optional.empty()).toCompletableFuture())
-                .toList();
         CompletableFuture<Void> over = new CompletableFuture<>();
+        parts.environment().scheduler().after(parts.periodMs(), () -> over.complete(null));
+        return ask(Stream.concat(ownSite().stream(), otherSite().stream()), over);
+    }
+
+    /** Completes with the answers, once every call has ended. */
+    CompletionStage<List<SiteReport>> askOtherSite() {
+        return ask(otherSite().stream(), new CompletableFuture<>());
+    }
+
+    /** @param over ends the wait early */
+    private CompletionStage<List<SiteReport>> ask(Stream<Member> nodes, CompletableFuture<Void> over) {
+        List<CompletableFuture<SiteReport>> answers = nodes.map(
+                        node -> call(node, Optional.empty()).toCompletableFuture())
+                .toList();
         CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((_, _) -> over.complete(null));
-        parts.environment().scheduler().after(parts.periodMs(), () -> over.complete(null));
         return over.thenApply(_ -> answers.stream()
                 .filter(answer -> answer.state() == Future.State.SUCCESS)
                 .map(CompletableFuture::resultNow)

@@ -11,6 +11,7 @@ import io.replicatedlog.protocol.SiteReport;
 import io.replicatedlog.protocol.SiteReport.Copy;
 import io.replicatedlog.protocol.SiteReport.Grade;
 import io.replicatedlog.rulebook.RulesEntry;
+import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.time.OnceAMinute;
 import io.replicatedlog.time.WakeableTask;
 import java.util.LinkedHashMap;
@@ -39,6 +40,9 @@ public final class Site {
     /** With more lag than so many periods, a standby node counts as cut off. */
     private static final int PERIODS_UP_TO_DATE = 5;
 
+    /** A starting node asks the other site so often, because its very first call may time out while the JVM loads classes. */
+    private static final int FIRST_CALLS = 2;
+
     private final SiteParts parts;
     private final Contacts contacts;
     private final SiteChanges changes;
@@ -49,6 +53,9 @@ public final class Site {
     private final Map<Member, SiteReport> unheard = new LinkedHashMap<>();
 
     private final WakeableTask hearing;
+
+    /** Set once the first calls to the other site have ended. */
+    private volatile boolean hasAsked;
 
     private final OnceAMinute<Class<?>> warnings = new OnceAMinute<>();
 
@@ -78,10 +85,11 @@ public final class Site {
         return copy;
     }
 
-    /** Called once. */
+    /** Called once, before the node can become the primary. */
     public void start() {
         if (!parts.sites().other().isEmpty()) {
-            callAll();
+            parts.readOnlyMode().enter(Cause.SITE, "checking whether the other site has taken over");
+            checkOtherSite(FIRST_CALLS);
             parts.environment()
                     .scheduler()
                     .every(
@@ -90,10 +98,49 @@ public final class Site {
         }
     }
 
+    /** A site that returns after a takeover is fenced before it accepts an append, if it reaches the new one. */
+    private void checkOtherSite(int calls) {
+        contacts.askOtherSite()
+                .thenAcceptAsync(
+                        answers -> {
+                            answers.forEach(this::hear);
+                            copy.wake();
+                            if (answers.isEmpty() && calls > 1) {
+                                checkOtherSite(calls - 1);
+                            } else {
+                                hasAsked = true;
+                                guardEmptyLog();
+                            }
+                        },
+                        parts.environment().disk());
+    }
+
+    /** A site that has lost its disks must not begin a second log beside the copy at the other site. */
+    private void guardEmptyLog() {
+        Optional<Copy> own = report().copy();
+        contacts.otherSite().stream()
+                .filter(_ -> parts.log().end() == 0)
+                .flatMap(node -> contacts.of(node).report().flatMap(SiteReport::copy).stream())
+                .filter(theirs -> theirs.committed() > 0
+                        && own.filter(copy -> copy.sharedWith(theirs).isPresent())
+                                .isEmpty())
+                .findFirst()
+                .ifPresentOrElse(
+                        theirs -> parts.readOnlyMode()
+                                .enter(
+                                        Cause.SITE,
+                                        "the other site has the entries of log " + theirs.logId()
+                                                + ", and this node has none"),
+                        () -> parts.readOnlyMode().leave(Cause.SITE));
+    }
+
     /** Call it once in each period. May wait for the disk. */
     public void follow() {
         callAll();
         attempt(changes::followSwitch);
+        if (hasAsked) {
+            guardEmptyLog();
+        }
     }
 
     /** Tells the other nodes of this one's state now. Does not wait. */

@@ -14,6 +14,7 @@ import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.runtime.Liveness;
+import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.NamedStreams;
@@ -44,6 +45,7 @@ public record SiteParts(
         RulesWriter rules,
         MemberRules members,
         Liveness liveness,
+        ReadOnlyMode readOnlyMode,
         Function<Member, Peer> peers,
         Runnable moved,
         Environment environment,

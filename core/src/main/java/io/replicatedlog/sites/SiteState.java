@@ -88,17 +88,23 @@ public record SiteState(Role role, OptionalLong lagMs, Optional<String> problem,
 
     /** Describes two logs that do not become one by themselves. */
     private static Optional<String> conflict(SiteReport ownReport, SiteReport report) {
-        if (ownReport.copy().isEmpty()
-                || report.copy().isEmpty()
-                || report.isOf(ownReport.copy().get().logId())) {
+        if (ownReport.copy().isEmpty()) {
+            return report.copy()
+                    .filter(theirs -> theirs.members().contains(ownReport.sender()))
+                    .map(theirs -> report.sender() + " has log " + theirs.logId()
+                            + ". If all nodes of this site have lost it, take over there");
+        }
+        if (report.copy().isEmpty() || report.isOf(ownReport.copy().get().logId())) {
             return Optional.empty();
         }
         Copy own = ownReport.copy().get();
         Copy theirs = report.copy().get();
         OptionalLong fork = own.sharedWith(theirs);
         if (fork.isEmpty()) {
-            return Optional.of(report.sender() + " has the unrelated log " + theirs.logId()
-                    + ". Give the standby site empty data directories, and replicatedlog.create-log=false");
+            return Optional.of(report.sender() + " has the unrelated log " + theirs.logId() + " up to offset "
+                    + theirs.committed() + ", and " + ownReport.sender() + " has log " + own.logId() + " up to offset "
+                    + own.committed() + ". Restart the site that has the wrong one with empty data directories and"
+                    + " replicatedlog.create-log=false. If that was the active site, take over at the other one");
         }
         if (ownReport.isMember() && report.isAtLeast(Grade.PRIMARY)) {
             return Optional.of("both sites are active, and their logs differ from offset " + fork.getAsLong()

@@ -70,9 +70,12 @@ record Succession(Sites sites) {
         if (!theirs.isAtLeast(Grade.PRIMARY)) {
             return false;
         }
-        if (own.lineage().forkFrom(theirs.logId()).isPresent()) { // a switch was quicker than this node's takeover
-            int turnOfFork = own.members().turn() - (own.members().isFenced() ? 1 : 0);
-            return sites.isOwn(list) && !own.members().hasHadPrimary() && list.turn() >= turnOfFork;
+        if (own.lineage()
+                .forkFrom(theirs.logId())
+                .isPresent()) { // another command was quicker than this node's takeover
+            // A primary from before the turn that the fork has succeeded may be deposed or fenced.
+            int succeeded = own.members().turn() - (own.members().isFenced() ? 3 : 2);
+            return sites.isOwn(list) && !own.members().hasHadPrimary() && list.turn() >= succeeded;
         }
         // Both logs are forks. A majority of one site follows only one of them.
         return sites.isOwn(list)

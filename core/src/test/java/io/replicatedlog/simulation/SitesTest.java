@@ -43,14 +43,14 @@ class SitesTest {
     private List<Node> siteB;
 
     private void run(Runnable test) {
-        run(3, test);
+        run(3, 3, test);
     }
 
-    private void run(int standbyNodes, Runnable test) {
+    private void run(int activeNodes, int standbyNodes, Runnable test) {
         Seeds.each(
                 1,
                 random -> Quiet.run(() -> {
-                    sites = new TwoSites(random, 3, standbyNodes, false);
+                    sites = new TwoSites(random, activeNodes, standbyNodes, false);
                     time = sites.run.time;
                     siteA = sites.first;
                     siteB = sites.second;
@@ -416,6 +416,45 @@ class SitesTest {
         });
     }
 
+    @Test
+    void shouldAcceptNoAppendAtAReturningSiteThatReachesTheNewOne() {
+        run(1, 1, () -> {
+            Node old = siteA.getFirst();
+            old.kill();
+            takeOver(siteB, false);
+            siteB.getFirst().machine.pause();
+
+            old.startIfDown();
+
+            assertThat(time.runUntil(old::acceptsAppends, 150)).isFalse();
+            assertThat(old.isPrimary()).isTrue();
+            siteB.getFirst().machine.resume();
+            assertThat(time.runUntil(old::acceptsAppends, SETTLE_MS)).isFalse();
+        });
+    }
+
+    @Test
+    void shouldBeginNoSecondLogAtASiteThatHasLostItsDisks() {
+        run(1, 1, () -> {
+            Node lost = siteA.getFirst();
+            lost.loseStorage();
+            lost.configure("replicatedlog.create-log", true);
+            lost.startIfDown();
+
+            assertThat(time.runUntil(lost::acceptsAppends, SETTLE_MS)).isFalse();
+            assertThat(lost.isPrimary()).isTrue();
+            assertThat(state(lost).problem().orElseThrow()).contains("take over at the other one");
+
+            lost.loseStorage();
+            lost.configure("replicatedlog.create-log", false);
+            lost.startIfDown();
+            time.runFor(SETTLE_MS);
+            assertThat(state(lost).problem().orElseThrow()).contains("take over there");
+            takeOver(siteB, false);
+            assertThat(sites.checkAll()).isIn(siteB);
+        });
+    }
+
     /** Site A goes on alone, and site B takes over. Then the link returns. */
     private long loseEntries(Runnable alone) {
         sites.cut(true);
@@ -496,8 +535,26 @@ class SitesTest {
     }
 
     @Test
+    void shouldTakeBackANodeThatHasForkedBesideAnElection() {
+        run(() -> {
+            Node late = siteB.getLast();
+            sites.isolate(late, true);
+            Outcome switched = switchTo(siteB);
+            SiteReport primary = reportOf(sites.awaitPrimary(siteB));
+            Members next = primary.copy().orElseThrow().members();
+            SiteCall.Fork order = new SiteCall.Fork(switched.logId(), next.succeededBy(next.ids()));
+
+            late.process().site().receive(new SiteCall(reportOf(siteA.getFirst()), Optional.of(order)));
+            sites.await("the fork", () -> !late.identity().lineage().isEmpty());
+            sites.isolate(late, false);
+
+            assertThat(sites.checkAll().identity().lineage().isEmpty()).isTrue();
+        });
+    }
+
+    @Test
     void shouldLoseNothingInATakeoverAfterAFence() {
-        run(1, () -> {
+        run(3, 1, () -> {
             sites.append(siteA, 3);
             sites.await(sites.command(sites.awaitPrimary(siteA), SiteCommands::fence));
             time.runFor(SETTLE_MS);

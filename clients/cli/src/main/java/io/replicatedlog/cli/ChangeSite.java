@@ -39,9 +39,9 @@ final class ChangeSite {
         JsonObject result = send(connection, nodes, "switch", false, false);
         shell.print(
                 isChanged(result)
-                        ? "This site is now active with log " + result.getString("logId")
+                        ? site(result) + " is now active with log " + result.getString("logId")
                                 + ", and the other one is its standby"
-                        : "This site is active with log " + result.getString("logId"));
+                        : site(result) + " is active with log " + result.getString("logId"));
         warnOfSilence(result, "they follow when they return");
     }
 
@@ -66,8 +66,8 @@ final class ChangeSite {
         }
         confirm("Take over at " + nodes + "? Entries that only the other site has will be missing.");
         JsonObject result = send(connection, nodes, "takeover", isForced, false);
-        shell.print(
-                "This site is " + (isChanged(result) ? "now " : "") + "active with log " + result.getString("logId"));
+        shell.print(site(result) + " is " + (isChanged(result) ? "now " : "") + "active with log "
+                + result.getString("logId"));
         if (result.containsKey(FORK)) {
             shell.print("It has kept " + kept(result));
         }
@@ -92,7 +92,7 @@ final class ChangeSite {
             throws IOException {
         confirm("Fence " + nodes + "? Only a takeover there makes it accept appends again.");
         JsonObject result = send(connection, nodes, "fence", false, false);
-        shell.print("This site accepts no appends" + (isChanged(result) ? " from now on" : ""));
+        shell.print(site(result) + " accepts no appends" + (isChanged(result) ? " from now on" : ""));
         warnOfSilence(result, "they have no majority, and are fenced when they return");
     }
 
@@ -103,8 +103,8 @@ final class ChangeSite {
             @Mixin Connection connection,
             @Parameters(paramLabel = NODES, description = "One or more nodes of the old site.") String nodes) {
         JsonObject result = send(connection, nodes, "rejoin", false, false);
-        shell.print(
-                "This site is " + (isChanged(result) ? "now " : "") + "a standby of log " + result.getString("logId"));
+        shell.print(site(result) + " is " + (isChanged(result) ? "now " : "") + "a standby of log "
+                + result.getString("logId"));
         List<String> saved = result.getJsonArray("nodes").getValuesAs(JsonObject.class).stream()
                 .flatMap(node -> NodeStates.texts(node, "saved").stream()
                         .map(file -> node.getString("url") + " has saved " + file))
@@ -122,6 +122,10 @@ final class ChangeSite {
         if (!shell.confirms(() -> question)) {
             throw new CommandFailure("Not confirmed; nothing was changed");
         }
+    }
+
+    private static String site(JsonObject result) {
+        return "The site of " + result.getJsonArray("nodes").getJsonObject(0).getString("url");
     }
 
     private static boolean isChanged(JsonObject result) {

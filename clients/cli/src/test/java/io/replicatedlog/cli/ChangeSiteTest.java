@@ -44,7 +44,10 @@ class ChangeSiteTest {
 
     @Test
     void shouldPreviewAndConfirmATakeover() {
-        box.node.on("/site", 200, "{'changed':false,'logId':'L'," + FORK + ",'nodes':[],'silent':[]}");
+        box.node.on(
+                "/site",
+                200,
+                "{'changed':false,'logId':'L'," + FORK + ",'nodes':[{'url':'http://a','saved':[]}],'silent':[]}");
 
         assertThat(box.succeed("site takeover --dry-run " + box.url))
                 .isEqualTo(

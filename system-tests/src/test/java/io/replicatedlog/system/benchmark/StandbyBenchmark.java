@@ -1,7 +1,5 @@
 package io.replicatedlog.system.benchmark;
 
-import java.util.stream.DoubleStream;
-import java.util.function.DoubleSupplier;
 import static io.replicatedlog.cli.EmbeddedCommand.embedded;
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static io.replicatedlog.system.benchmark.StandbyLoad.CONNECTIONS;
@@ -33,7 +31,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -128,7 +128,9 @@ class StandbyBenchmark {
 
     private static void measureWithoutStandby(StandbyPair pair) {
         StandbyLoad load = new StandbyLoad(pair);
-        DoubleSupplier measure = () -> median(DoubleStream.generate(() -> load.peak(CONNECTIONS, SECONDS)).limit(ROUNDS).toArray());
+        DoubleSupplier measure = () -> median(DoubleStream.generate(() -> load.peak(CONNECTIONS, SECONDS))
+                .limit(ROUNDS)
+                .toArray());
         double peak = measure.getAsDouble();
         pair.endStandby();
         double alone = measure.getAsDouble();
