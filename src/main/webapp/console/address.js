@@ -2,7 +2,7 @@
 
 import { element } from './page.js';
 
-export const VIEWS = ['overview', 'entries', 'consumers', 'cluster'];
+export const VIEWS = ['overview', 'entries', 'consumers', 'rules', 'cluster'];
 
 /**
  * @param {string} byDefault the view of an address that names none

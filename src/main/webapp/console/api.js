@@ -76,3 +76,7 @@ export async function call(path, options = {}) {
 export async function json(path, options) {
   return (await call(path, options)).json();
 }
+
+export function post(path, body, options = {}) {
+  return json(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), ...options });
+}

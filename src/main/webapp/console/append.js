@@ -78,8 +78,11 @@ export class Append {
     }
   }
 
-  /** Shows the nodes that have stored the append. A primary knows all of them; another node knows itself and a majority. */
-  show(cluster, nodes) {
+  /**
+   * Shows the nodes that have stored the append.
+   * @param knowsAll false without the primary's state; this node then knows only itself and a majority
+   */
+  show(cluster, nodes, knowsAll) {
     this.cluster = cluster;
     const members = Math.max(1, cluster.members.length);
     const concerns = Array.from({ length: members }, (_, i) => [i + 1, i === 0 ? '1 node, the primary' : `${i + 1} nodes`]);
@@ -92,12 +95,12 @@ export class Append {
       this.tell('warn', `${name}: the primary has changed since; check whether the entry is still there`);
       return;
     }
-    const known = nodes.filter((node) => node.isSelf || cluster.role === 'PRIMARY')
+    const known = nodes.filter((node) => node.isSelf || knowsAll)
       .map(({ url, holds }) => [host(url), holds > last.offset]);
-    const holders = cluster.role === 'PRIMARY' ? known : [...known, ['a majority', isCommitted]];
+    const holders = knowsAll ? known : [...known, ['a majority', isCommitted]];
     const held = Math.max(last.acks, known.filter(([, holds]) => holds).length);
     this.tell(held >= last.w ? 'good' : '', `${name}: stored on ${held > last.w ? `${held} nodes, ${last.w} requested` : `${held} of ${last.w} requested nodes`}`, holders);
-    last.isOver = holders.every(([, holds]) => holds);
+    last.isOver = knowsAll && holders.every(([, holds]) => holds);
   }
 
   tell(state, text, holders = []) {

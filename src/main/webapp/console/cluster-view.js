@@ -8,6 +8,7 @@ import { listenToOperator } from './operate.js';
 import { $, host, offer, say } from './page.js';
 import { Picture } from './picture.js';
 import { describeRules } from './rules.js';
+import { drawSites, isPassive } from './sites.js';
 import { drawPrimary } from './state.js';
 
 const SAMPLE_MS = 1000;
@@ -23,6 +24,7 @@ export class ClusterView {
   #nodes = [];
   #logId = '';
   #isShown = false;
+  #mayOperate = false;
   #isLearning = false;
   #sampledMs = 0;
 
@@ -38,7 +40,7 @@ export class ClusterView {
     this.#isShown = true;
     this.#epochs.mayAsk = rights.has('log-reader');
     for (const form of $('operate').querySelectorAll('form')) form.hidden = !rights.has(form.name === 'trim' ? 'log-trimmer' : 'log-admin');
-    $('operate').parentElement.hidden = !rights.has('log-trimmer');
+    this.#mayOperate = rights.has('log-trimmer');
   }
 
   hide() {
@@ -53,12 +55,14 @@ export class ClusterView {
    */
   draw(cluster, told, nodes, mine) {
     if (Date.now() - this.#sampledMs >= SAMPLE_MS) this.#sample(cluster);
+    this.#nodes = nodes;
     if (!this.#isShown) return;
+    $('operate').parentElement.hidden = !this.#mayOperate || isPassive(cluster);
     if (this.#logId !== cluster.logId) this.#epochs.keep(0, 0);
     this.#logId = cluster.logId;
     drawPrimary(told ?? cluster);
     say($('rules'), describeRules(told ?? cluster));
-    this.#nodes = nodes;
+    drawSites(cluster);
     const runs = this.#epochs.runs(cluster);
     this.#picture.draw(cluster, nodes, runs, mine);
     drawEvents($('events'), cluster, told ?? cluster, runs);

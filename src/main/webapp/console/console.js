@@ -12,12 +12,19 @@ import { OverviewView } from './overview-view.js';
 import { $, entitle, field, host, say, time } from './page.js';
 import { Rights } from './rights.js';
 import { focusFirstRow } from './row-keys.js';
+import { RulesView } from './rules-view.js';
 import { drawHealth, drawLost, drawTrouble } from './state.js';
 
 const QUIET_MS = 1000;
 const MOVING_MS = 250;
 
-const views = { overview: new OverviewView(), entries: new EntriesView(), consumers: new ConsumersView(), cluster: new ClusterView() };
+const views = {
+  overview: new OverviewView(),
+  entries: new EntriesView(),
+  consumers: new ConsumersView(() => consumers.refreshSoon()),
+  rules: new RulesView(),
+  cluster: new ClusterView(),
+};
 const appended = new Append(() => lookIn(0));
 
 /** The last state that the node has sent; null before the first, and while the node refuses the token. */
@@ -91,7 +98,7 @@ function show() {
   drawTrouble(told ?? cluster);
   drawHealth(told ?? cluster, nodes, consumers.summary);
   drawCaller(cluster.caller);
-  appended.show(cluster, nodes);
+  appended.show(cluster, nodes, cluster.role === 'PRIMARY' || told !== null);
   views.overview.draw(told ?? cluster);
   views.entries.draw(cluster);
   views.cluster.draw(cluster, told, nodes, appended.last?.offset ?? null);
@@ -134,10 +141,12 @@ $('forget').addEventListener('click', () => {
   useToken('');
   location.reload();
 });
-$('skip-to-view').addEventListener('click', (event) => {
-  event.preventDefault(); // the address stays
-  if ($('entries-view').hidden || !focusFirstRow()) document.querySelector('main').focus();
-});
+for (const skip of document.querySelectorAll('.skip')) {
+  skip.addEventListener('click', (event) => {
+    event.preventDefault(); // the address stays
+    if ($('entries-view').hidden || !focusFirstRow()) document.querySelector('main').focus();
+  });
+}
 addEventListener('hashchange', () => {
   route();
   if (cluster) show();

@@ -18,6 +18,10 @@ export class ConsumerHealth {
 
   #due = 0;
 
+  refreshSoon() {
+    this.#due = 0;
+  }
+
   /**
    * Does nothing until the next request is due.
    * @param {import('./rights.js').Rights} rights

@@ -1,9 +1,9 @@
 // The view "Consumers": a table of all, or one consumer with its failing and failed entries. The node decides; this view only asks.
 
 import { address } from './address.js';
-import { json, Refused } from './api.js';
-import { $, digits, element, field, list, number, say, span, time } from './page.js';
-import { ask } from './question.js';
+import { json, post, Refused } from './api.js';
+import { $, digits, element, field, labelledRow, list, number, say, span, time } from './page.js';
+import { ask, showFailedPreview } from './question.js';
 import { followRetry } from './retry-outcome.js';
 import { Rights } from './rights.js';
 
@@ -41,7 +41,13 @@ export class ConsumersView {
   /** @type {Consumer | undefined} the one that is shown alone */
   #one;
 
-  constructor() {
+  /** The consumers that the table has last shown with a problem. */
+  #problems = '';
+  #problemsChanged;
+
+  /** @param {() => void} problemsChanged */
+  constructor(problemsChanged) {
+    this.#problemsChanged = problemsChanged;
     $('retry').addEventListener('click', () => this.#askRetry(entries(this.#one.failed), {}));
     $('dismiss').addEventListener('click', () => {
       const { failed, end } = this.#one;
@@ -53,7 +59,7 @@ export class ConsumersView {
       ? this.#askRetry(`entry ${offset}`, { offsets: [offset] }) : this.#askDismiss(`entry ${offset}`, { offsets: [offset] })));
     $('rewind').addEventListener('submit', (event) => {
       event.preventDefault();
-      this.#askRewind().catch((error) => Object.assign($('changed'), { className: 'state bad', textContent: error.message }));
+      this.#askRewind().catch((error) => showFailedPreview(error, $('changed')));
     });
   }
 
@@ -66,7 +72,7 @@ export class ConsumersView {
    */
   #ask(what, effect, route, body, follow) {
     const { name } = this.#one;
-    ask({ what, effect, run: () => post(name, route, body), follow }, $('changed'));
+    ask({ what, effect, run: () => post(`${path(name)}/${route}`, body), follow }, $('changed'));
   }
 
   /** @param {number} offset */
@@ -85,7 +91,8 @@ export class ConsumersView {
     const offsets = body.offsets ?? failedEntries.map(({ offset }) => offset);
     const isRetried = (/** @type {number} */ offset) => offsets.includes(offset) || (!body.offsets && offset < position);
     const effect = `${name} handles ${which} again, before any other entry${owner ? '' : ', once an instance runs'}. An entry that fails again is set aside again.`;
-    this.#ask(`Retry ${which}`, effect, 'retry', body, (tell) => followRetry(path(name), before, isRetried, tell));
+    this.#ask(`Retry ${which}`, effect, 'retry', body, (tell, result) => (result.entries > 0 ? followRetry(path(name), before, isRetried, tell)
+      : tell('bad', ': nothing was retried, because no dead letter is left; they were trimmed, erased or closed meanwhile')));
   }
 
   /**
@@ -104,7 +111,7 @@ export class ConsumersView {
     const { name } = this.#one;
     const target = offset ? { to: Number(offset) } : { since: new Date(at).toISOString() };
     const visit = this.#visits;
-    const { position, before, passed } = await post(name, 'rewind', { ...target, dryRun: true });
+    const { position, before, passed } = await post(`${path(name)}/rewind`, { ...target, dryRun: true });
     if (visit !== this.#visits) return; // the page shows another consumer by now
     const effect = position <= before.position ? `${name} handles all its entries from there on again, also those that it has handled.`
       : `The consumer ${name} never handles its entries from offset ${before.position} to before ${position}`
@@ -155,6 +162,9 @@ export class ConsumersView {
     if (visit !== this.#visits) return;
     list($('consumers-table').querySelector('tbody'), consumers, row, fill);
     $('consumers-table').hidden = consumers.length === 0;
+    const troubled = consumers.filter(({ problems }) => problems.length > 0).map(({ name }) => name).join();
+    if (troubled !== this.#problems) this.#problemsChanged();
+    this.#problems = troubled;
     const none = this.#name ? `There is no consumer ${this.#name}` : 'The log has no consumer';
     say($('consumers-state'), consumers.length === 0 ? `${none}${this.#rights.has('log-reader') ? '' : ' that your token may read'}.`
       : next ? `The first ${MAX_CONSUMERS}; "replicated-log consumers" lists all.` : '');
@@ -192,15 +202,6 @@ function path(name) {
 }
 
 /**
- * @param {string} name
- * @param {string} route
- * @param {object} body
- */
-function post(name, route, body) {
-  return json(`${path(name)}/${route}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
-}
-
-/**
  * @param {HTMLElement} place
  * @param {(offset: number, button: HTMLElement) => void} act
  */
@@ -221,13 +222,7 @@ function counted({ count, complete }, kind = '') {
 }
 
 function row() {
-  const made = element('tr');
-  made.append(element('th'), ...['Problem', 'Lag', 'Failed', 'Streams', 'Position', 'Owner'].map((label) => {
-    const cell = element('td', label.toLowerCase());
-    cell.dataset.label = label;
-    return cell;
-  }));
-  made.firstElementChild.setAttribute('scope', 'row');
+  const made = labelledRow(['Problem', 'Lag', 'Failed', 'Streams', 'Position', 'Owner']);
   for (const i of [0, 3, 4]) made.children[i].append(element('a'));
   return made;
 }

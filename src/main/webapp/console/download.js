@@ -5,7 +5,7 @@ import { CsvTally } from './csv-tally.js';
 import { element, number } from './page.js';
 
 /** The browser holds the file until it is complete. */
-const MAX_BYTES = 256 * 1024 * 1024;
+export const MAX_BYTES = 256 * 1024 * 1024;
 
 const LINE_FEED = 10;
 

@@ -6,7 +6,7 @@ import { download } from './download.js';
 import { Feed } from './feed.js';
 import { FilterForm } from './filter-form.js';
 import { $, element, entitle, field, say } from './page.js';
-import { rememberedPlace, rememberPlace, returnTo } from './place.js';
+import { forgetPlace, rememberedPlace, rememberPlace, returnTo } from './place.js';
 import { OF_CONSUMER, Rights } from './rights.js';
 import { keepingThePlace, keepReachable, listenToKeys } from './row-keys.js';
 import { Selection } from './selection.js';
@@ -29,26 +29,33 @@ export class EntriesView {
   /** The address of the last download or copy. Its result stays while the view loads that address. */
   #exported = '';
 
+  /** Such a link disappears, and would take the focus with it. */
+  #hasFollowedLink = false;
+
+  /** @type {number | null} of the log, when the page has last heard of it */
+  #start = null;
+
   constructor() {
+    if (/** @type {PerformanceNavigationTiming} */ (performance.getEntriesByType('navigation')[0])?.type === 'reload') forgetPlace();
     history.scrollRestoration = 'manual';
     listenToKeys();
-    addEventListener('click', ({ target }) => this.#feed && /** @type {Element} */ (target).closest('a') && rememberPlace(/** @type {Element} */ (target)));
+    addEventListener('click', ({ target }) => {
+      const used = /** @type {Element} */ (target).closest('a');
+      if (this.#feed && used) rememberPlace(used);
+      this.#hasFollowedLink = Boolean(used?.closest('#entries, #conditions, #streams'));
+    });
     $('stream').addEventListener('input', () => this.#listStreams(field('stream').value.trim().replace('*', '')));
     $('pause').addEventListener('click', () => this.#pause(!this.#feed?.isPaused));
     // An open row must not move away under the reader.
     $('entries').addEventListener('click', ({ target }) => /** @type {Element} */ (target).closest('button') && this.#pause(true));
     $('older').addEventListener('click', () => keepingThePlace(() => this.#feed.loadOlder()));
     $('newest').addEventListener('click', () => {
+      forgetPlace();
       this.#load();
       $('entries-state').focus();
     });
     $('download').addEventListener('click', () => this.#submit() && this.#download(null));
-    $('download-csv').addEventListener('click', () => {
-      const before = location.hash;
-      if (!this.#submit()) return;
-      this.#spreadsheet.open();
-      if (location.hash === before) this.#spreadsheet.offer(this.#paths, this.#feed?.lacksPaths);
-    });
+    $('download-csv').addEventListener('click', () => this.#submit() && this.#spreadsheet.open(this.#selection));
     $('copy-link').addEventListener('click', async () => {
       if (!this.#submit()) return;
       this.#exported = location.hash;
@@ -92,6 +99,8 @@ export class EntriesView {
    */
   show(parameters, rights) {
     this.#rights = rights;
+    const followedLink = this.#hasFollowedLink;
+    this.#hasFollowedLink = false;
     const selection = new Selection({ ...parameters, stream: parameters.stream || this.#defaultStream() });
     this.#form.show(selection);
     if (selection.title) entitle('subject', selection.title);
@@ -103,6 +112,7 @@ export class EntriesView {
     this.#listStreams(selection.stream.replace('*', ''));
     if (!rememberedPlace()) scrollTo(0, 0);
     this.#load(rememberedPlace());
+    if (followedLink) $('entries-state').focus({ preventScroll: true });
   }
 
   /** @param {import('./place.js').Place | null} place */
@@ -127,6 +137,8 @@ export class EntriesView {
 
   /** @param {{ start: number }} cluster */
   draw({ start }) {
+    if (this.#feed && this.#start !== null && start !== this.#start) this.#listStreams(this.#selection.stream.replace('*', ''));
+    this.#start = start;
     this.#feed?.trim(start);
   }
 
@@ -143,9 +155,8 @@ export class EntriesView {
   }
 
   #draw() {
-    const { state, hasOlder, hasNewer, isPaused, selection, paths, lacksPaths } = this.#feed;
-    if (paths.size > 0) this.#paths = paths;
-    this.#spreadsheet.offer(paths, lacksPaths);
+    const { state, hasOlder, hasNewer, isPaused, selection, paths } = this.#feed;
+    if (paths.all.size > 0) this.#paths = paths.all;
     keepReachable();
     say($('entries-state'), state);
     $('older').hidden = !hasOlder;

@@ -2,6 +2,7 @@
 
 import { call, json, Refused } from './api.js';
 import { number } from './page.js';
+import { Paths } from './paths.js';
 import { applyErasure, row } from './rows.js';
 
 /** @typedef {import('./selection.js').Entry} Entry */
@@ -9,10 +10,6 @@ import { applyErasure, row } from './rows.js';
 /** The rows that one step adds. */
 const STEP = 100;
 const MAX_ROWS = 1000;
-
-/** The paths that are offered as columns, and the length of one. */
-const MAX_PATHS = 1000;
-const MAX_PATH_CHARS = 300;
 
 /** A search pauses after this time, until the reader asks for more. */
 const SEARCH_MS = 10_000;
@@ -47,9 +44,8 @@ export class Feed {
   problem = '';
   #lacksErased = false;
 
-  /** @type {Set<string>} of the values in the loaded messages */
-  paths = new Set();
-  lacksPaths = false;
+  /** Of the values in the loaded messages. */
+  paths = new Paths();
 
   /**
    * @param {import('./selection.js').Selection} selection
@@ -139,11 +135,7 @@ export class Feed {
 
   /** @param {Entry[]} entries */
   #rowsOf(entries) {
-    const notePath = (/** @type {string} */ path) => {
-      if (this.paths.size < MAX_PATHS && path.length <= MAX_PATH_CHARS) this.paths.add(path);
-      this.lacksPaths ||= !this.paths.has(path);
-    };
-    return entries.map((entry) => row(entry, this.selection, notePath));
+    return entries.map((entry) => row(entry, this.selection, (path) => this.paths.note(path)));
   }
 
   async loadOlder() {
@@ -208,9 +200,9 @@ export class Feed {
     if (this.problem) return this.problem;
     if (this.isLoading || this.older === null) return `Loading …${searched}`;
     const none = isSearch || since || until || offset || this.hasOlder ? 'No entry matches'
-      : stream ? `${stream} has no entries${stream.endsWith('*') ? '' : `; ${stream}* shows all streams that start like this`}` : 'The log has no entries yet';
+      : stream ? `${stream} has no entries${stream.endsWith('*') || this.isTrimmed ? '' : `; ${stream}* shows all streams that start like this`}` : `The log has no entries${this.isTrimmed ? '' : ' yet'}`;
     const shown = count === 0 ? none : `${this.hasNewer ? '' : this.hasOlder ? 'The newest' : count > 1 ? 'All' : ''} ${number.format(count)} ${count === 1 ? 'entry' : 'entries'}`.trim();
-    const omitted = `${this.isTrimmed ? '. Older entries were trimmed' : ''}${this.#lacksErased ? '. Erased entries cannot be searched' : ''}`;
+    const omitted = `${this.isTrimmed ? '. Older entries were trimmed' : ''}${this.#lacksErased ? '. Erased entries cannot be searched' : ''}${count === 0 ? this.selection.hint : ''}`;
     if (this.hasNewer) return `${count === 0 ? 'No entry' : shown}; newer ones are not on this page${searched}${omitted}`;
     const missing = offset && count > 0 && !this.#rows.querySelector(`[data-offset="${offset}"]`) ? `. Entry ${offset} is not among them` : '';
     const following = !this.selection.isOpenEnded ? '' : this.isPaused ? ' · paused' : ' · following';

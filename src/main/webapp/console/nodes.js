@@ -2,6 +2,7 @@
 
 import { host, number, time } from './page.js';
 import { missingGuards } from './rules.js';
+import { isPassive, siteTrouble } from './sites.js';
 
 /** What the times of a slow node measure, by its cause. */
 const SYMPTOMS = { disk: 'fsyncs take ', network: 'round trips take ', process: 'timers are late by ' };
@@ -12,7 +13,7 @@ const SYMPTOMS = { disk: 'fsyncs take ', network: 'round trips take ', process: 
  * @param told the cluster document of the primary, if that is another node and has answered
  */
 export function nodesOf(cluster, told = null) {
-  return statesOf(cluster, told).map((node) => {
+  return statesOf(cluster, told).map((node) => ({ ...node, isLearner: (told ?? cluster).learners.includes(node.url) })).map((node) => {
     const storage = [cluster, told].find((own) => own?.url === node.url)?.storage; // only a node knows its files
     const says = node.says + erasing(storage ?? {});
     const missing = node.url === told?.url ? missingGuards(told, cluster) : [];
@@ -34,6 +35,7 @@ function erasing({ pendingErasures = 0, keptFiles = [] }) {
 
 function statesOf(cluster, told = null) {
   if (cluster.role === 'PRIMARY') return [primary(cluster), ...cluster.secondaries.map(secondary)];
+  if (isPassive(cluster)) return [passive(cluster)];
   const seen = told ? statesOf(told) : [];
   return knownTo(cluster).map((node) => {
     const same = seen.find(({ url }) => url === node.url);
@@ -52,6 +54,11 @@ function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends
   };
 }
 
+function passive({ url, storage, site }) {
+  const state = storage.failure || site.role === 'FENCED' ? 'bad' : siteTrouble(site) ? 'warn' : 'good';
+  return { url, isSelf: true, holds: storage.durable, state, says: storage.failure ?? (site.role === 'FENCED' ? 'fenced' : 'standby') };
+}
+
 function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, lag, otherRules, unhealthySince, diverged }) {
   // The primary counts from 0 for a node that has not answered it yet.
   const node = { url, otherRules, holds: acknowledged === 0 && lag > 0 ? undefined : acknowledged };
@@ -62,7 +69,7 @@ function secondary({ url, state, health, lane, lastError, remainingSeconds, ackn
   if (lane === 'BACKING_OFF') return { ...node, state: 'warn', says: `refuses entries${why}` };
   if (otherRules) return { ...node, state: 'warn', says: `has other rules than the primary: ${otherRules.join(', ')}` };
   const left = remainingSeconds ? `, about ${number.format(remainingSeconds)} s left` : '';
-  if (state === 'learner') return { ...node, state: 'warn', says: `learner, being filled${left}` };
+  if (state === 'learner') return { ...node, state: 'good', says: `learner, being filled${left}` };
   return left ? { ...node, state: 'warn', says: `catching up${left}` } : { ...node, state: 'good', says: 'follows' };
 }
 
@@ -85,9 +92,10 @@ function knownTo(cluster) {
 }
 
 /** The role of a node that is not the primary. */
-function standing({ state, role, primary }) {
+function standing({ state, role, primary, logId }) {
   if (state === 'removed') return 'was removed from the members';
   if (role === 'CANDIDATE') return 'candidate';
+  if (!logId) return 'has no log yet';
   if (!primary) return 'no heartbeat from a primary';
   return state === 'learner' ? 'learner, being filled' : 'follows';
 }

@@ -1,24 +1,27 @@
 // Commands for operators: change the primary or the members, and trim the log. Each needs a confirmation.
 
-import { json } from './api.js';
-import { digits, host, number, say } from './page.js';
-import { ask } from './question.js';
+import { post } from './api.js';
+import { digits, host, number } from './page.js';
+import { ask, showFailedPreview } from './question.js';
 
 /** For a transfer of leadership: the other node catches up, and wins an election. */
 const PATIENCE_MS = 30000;
 
-/** By the name of the form: the question, its effect, and the request. */
+const LEARNER_PERIOD_MS = 500;
+
+/** By the name of the form: the question, its effect, the request, and what follows it. */
 const ACTIONS = {
   lead: (url, nodes) => ({
     what: `Make ${host(url)} the primary`,
     effect: 'Appends are refused for a moment. Without a primary, the node needs the votes of a majority.'
-      + warning(nodes.find((node) => node.url === url)?.otherRules),
+      + warning(nodes().find((node) => node.url === url)?.otherRules),
     call: ['api/v1/cluster/primary', 'POST', { node: url }],
   }),
-  add: (url) => ({
+  add: (url, nodes) => ({
     what: `Add ${host(url)}`,
     effect: 'The node receives the whole log first, and then becomes a member.',
     call: ['api/v1/cluster/nodes', 'POST', { url }],
+    follow: (tell, added) => followLearner(added.url, nodes, tell),
   }),
   remove: (url) => ({
     what: `Remove ${host(url)}`,
@@ -37,8 +40,18 @@ const ACTIONS = {
 };
 
 function send(path, method, body) {
-  const headers = { 'Content-Type': 'application/json' };
-  return json(path, { method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(PATIENCE_MS) });
+  return post(path, body, { method, signal: AbortSignal.timeout(PATIENCE_MS) });
+}
+
+async function followLearner(url, nodes, tell) {
+  let wasListed = false;
+  while (tell('', ': requested; it becomes a member once it has the whole log')) {
+    const node = nodes().find((one) => one.url === url);
+    if (node && !node.isLearner) return tell('good', `: done; it is a member since ${new Date().toLocaleTimeString()}`);
+    if (wasListed && !node) return tell('bad', ': it was removed before it became a member');
+    wasListed = Boolean(node);
+    await new Promise((done) => setTimeout(done, LEARNER_PERIOD_MS));
+  }
 }
 
 /**
@@ -67,11 +80,10 @@ export function listenToOperator(forms, outcome, nodes) {
     form.addEventListener('submit', async (event) => {
       event.preventDefault();
       try {
-        const { what, effect, call: [path, method, body] } = await ACTIONS[form.name](form.elements[0].value.trim(), nodes());
-        ask({ what, effect, run: () => send(path, method, body) }, outcome);
+        const { call, ...question } = await ACTIONS[form.name](form.elements[0].value.trim(), nodes);
+        ask({ ...question, run: () => send(...call) }, outcome);
       } catch (failure) {
-        outcome.className = 'state bad';
-        say(outcome, `Nothing was changed, because the preview has failed: ${failure.message}`);
+        showFailedPreview(failure, outcome);
       }
     });
   }

@@ -26,13 +26,16 @@ export class OverviewView {
   /** @type {any} the last state of the cluster */
   #cluster = {};
 
+  /** @type {(() => void) | null} set while the view is shown */
+  #reload = null;
+
   /**
    * @param {Record<string, any>} _parameters
    * @param {import('./rights.js').Rights} rights
    */
   async show(_parameters, rights) {
     const visit = ++this.#visits;
-    $('refresh').onclick = () => this.show(_parameters, rights);
+    $('refresh').onclick = this.#reload = () => this.show(_parameters, rights);
     say($('traffic-state'), 'Loading …');
     const own = rights.patterns('reader').filter((pattern) => !OF_CONSUMER.test(pattern) && rights.may('reader', pattern));
     try {
@@ -41,7 +44,7 @@ export class OverviewView {
       ]);
       if (visit !== this.#visits) return;
       say($('size'), size);
-      drawTraffic(recent, rights.has('log-reader'));
+      drawTraffic(recent, rights.has('log-reader'), this.#cluster.start > 0);
       $('kinds').replaceChildren(...kinds.map((kind) => kindRow(kind, recent, this.#cluster)));
     } catch (error) {
       if (visit === this.#visits) say($('traffic-state'), `Cannot load the overview: ${error.message}`);
@@ -50,13 +53,16 @@ export class OverviewView {
 
   hide() {
     this.#visits++;
+    this.#reload = null;
   }
 
   /** @param {any} cluster */
   draw(cluster) {
+    const wasTrimmed = cluster.start > this.#cluster.start;
     this.#cluster = cluster;
+    if (wasTrimmed) this.#reload?.();
     const count = Math.max(0, cluster.committed - cluster.start);
-    say($('extent'), `${number.format(count)} ${count === 1 ? 'entry' : 'entries'}${cluster.start > 0 ? `, from offset ${number.format(cluster.start)} on` : ''}`);
+    say($('extent'), `${number.format(count)} ${count === 1 ? 'entry' : 'entries'} in all${cluster.start > 0 ? `, from offset ${number.format(cluster.start)} on` : ''}`);
     say($('log-rules'), describeRules(cluster));
   }
 }
@@ -101,8 +107,9 @@ function bytes(count) {
 /**
  * @param {Recent[]} recent
  * @param {boolean} mayReadAll
+ * @param {boolean} isTrimmed
  */
-function drawTraffic(recent, mayReadAll) {
+function drawTraffic(recent, mayReadAll, isTrimmed) {
   const end = Math.max(Date.now(), ...recent.map(({ timestamp }) => timestamp + 1));
   const oldest = Math.min(end - 1, ...recent.map(({ timestamp }) => timestamp));
   const start = recent.length < SAMPLE ? Math.min(oldest, end - SHORTEST_SPAN_MS) : oldest;
@@ -116,8 +123,8 @@ function drawTraffic(recent, mayReadAll) {
   }));
   say($('traffic-start'), time(start));
   say($('traffic-end'), time(end));
-  say($('traffic-state'), recent.length === 0 ? `No entries${mayReadAll ? ' yet' : ' that this token may read'}.`
-    : `The newest ${number.format(recent.length)} entries, without the positions of consumers. The highest bar has ${number.format(most)}.`);
+  say($('traffic-state'), recent.length === 0 ? `No entries${mayReadAll ? isTrimmed ? ' since the last trim' : ' yet' : ' that this token may read'}.`
+    : `The newest ${number.format(recent.length)} entries at ${time(Date.now())}, without the positions of consumers. The highest bar has ${number.format(most)}.`);
 }
 
 /**
@@ -125,11 +132,12 @@ function drawTraffic(recent, mayReadAll) {
  * @param {Recent[]} recent
  * @param {import('./rules.js').Rules} rules
  */
-function kindRow(kind, recent, { protect = [], expire = [] }) {
+function kindRow(kind, recent, { protect = [], expire = [], rules: { holds = [] } = {} }) {
   const own = recent.filter(({ stream }) => covers(kind, stream));
   const applies = (/** @type {string} */ streams) => covers(streams, kind) || covers(kind, streams);
   const scope = (/** @type {string} */ streams) => (covers(streams, kind) ? '' : `${streams} `);
   const rules = [
+    ...holds.filter(applies).map((streams) => `${scope(streams)}on hold`),
     ...protect.filter(applies).map((streams) => `${scope(streams)}protected`),
     ...expire.map((rule) => rule.split('=')).filter(([streams]) => applies(streams)).map(([streams, age]) => `${streams} expires after ${age}`),
   ];

@@ -54,6 +54,18 @@ export function list(place, items, make, fill) {
   items.forEach((item, i) => fill(place.children[i], item));
 }
 
+/** An empty row of a table, with a heading. On a phone, each cell shows its label. */
+export function labelledRow(labels) {
+  const made = element('tr');
+  made.append(element('th'), ...labels.map((label) => {
+    const cell = element('td', label.toLowerCase());
+    cell.dataset.label = label;
+    return cell;
+  }));
+  made.firstElementChild.setAttribute('scope', 'row');
+  return made;
+}
+
 /** Fills a list of choices, unless it has these already. */
 export function offer(select, options, chosen = null) {
   if (select.length === options.length && options.every(([value], i) => select.options[i].value === String(value))) return;

@@ -22,6 +22,10 @@ export function rememberPlace(used) {
   history.replaceState({ oldest: Number(rows.at(-1).dataset.offset), newest, offset: row.dataset.offset, top: row.getBoundingClientRect().top, opened }, '');
 }
 
+export function forgetPlace() {
+  history.replaceState(null, '');
+}
+
 /** @returns {Place | null} null for an address that the reader has not left before */
 export function rememberedPlace() {
   return history.state;

@@ -39,9 +39,12 @@ export function focusFirstRow() {
 
 /** @param {() => Promise<void>} loadOlder afterwards, a reader with a keyboard continues at the first row that it has added */
 export async function keepingThePlace(loadOlder) {
-  const last = $('older').matches(':focus-visible') ? $('entries').lastElementChild : null;
+  const [last, byKeyboard] = [$('entries').lastElementChild, $('older').matches(':focus-visible')];
   await loadOlder();
-  if (last?.nextElementSibling && !$('entries').contains(document.activeElement) && !document.activeElement.closest('form')) focusRow(last.nextElementSibling);
+  const isFree = !$('entries').contains(document.activeElement) && !document.activeElement.closest('form');
+  const next = last?.nextElementSibling ?? ($('older').hidden ? $('entries').lastElementChild : null);
+  if (isFree && next && (byKeyboard || $('older').hidden)) focusRow(next);
+  else if (isFree && $('older').hidden) $('entries-state').focus();
 }
 
 export function listenToKeys() {

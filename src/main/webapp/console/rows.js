@@ -86,7 +86,7 @@ function typeLink(type, selection) {
  * @param {string} message
  * @param {(path: string) => void} notePath
  */
-function typeOf(message, notePath) {
+export function typeOf(message, notePath) {
   let [type, count, hasValue] = ['', 0, false];
   for (const { path, value } of pieces(message)) {
     if (path) notePath(path);

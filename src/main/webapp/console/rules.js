@@ -10,6 +10,7 @@ import { host, number } from './page.js';
  * @property {boolean} [rulesFiltered] protect and expire list only the rules for the streams of the token
  * @property {{ bytes?: number, ms?: number }} [retention]
  * @property {string} [keep]
+ * @property {{ holds?: string[] }} [rules]
  * @property {boolean} [createLog]
  */
 
@@ -19,9 +20,10 @@ import { host, number } from './page.js';
  * @param {Rules} rules
  * @returns {string}
  */
-export function describeRules({ url, protect = [], expire = [], rulesFiltered, retention = {}, keep, createLog }) {
+export function describeRules({ url, protect = [], expire = [], rulesFiltered, retention = {}, keep, createLog, rules: { holds = [] } = {} }) {
   const limits = Object.entries(retention).map(([unit, limit]) => `${number.format(limit)} ${unit}`);
   const rules = [
+    holds.length > 0 && `holds ${holds.join(', ')}`,
     protect.length > 0 && `protects ${protect.join(', ')}`,
     expire.length > 0 && `expires ${expire.join(', ')}`,
     limits.length > 0 && `retention ${limits.join(', ')}`,

@@ -55,6 +55,13 @@ export class Selection {
     return this.by !== '' || this.text !== '' || this.where.length > 0;
   }
 
+  /** A sentence on why the conditions may match nothing; empty if they look right. */
+  get hint() {
+    if (this.where.some((condition) => /=.*[\s,;&][^\s=]+\s*=/.test(condition))) return '. Enter one condition at a time';
+    const paths = this.where.map((condition) => condition.split('=')[0]);
+    return new Set(paths).size < paths.length ? '. All conditions must match, also two on one field' : '';
+  }
+
   /** The texts to highlight. */
   get hits() {
     return [this.text, ...this.where.map((condition) => condition.slice(condition.indexOf('=') + 1))].filter(Boolean);
@@ -66,14 +73,13 @@ export class Selection {
   }
 
   /**
-   * The parameters of this address with a further condition, which replaces one of the same path.
+   * The parameters of this address with a further condition.
    * @param {string} condition
    * @returns {Parameters}
    */
   and(condition) {
-    const start = condition.slice(0, condition.indexOf('=') + 1) || condition;
     const { stream, since, until, by, text, positions, offset } = this;
-    return { stream, since, until, by, text, positions, offset, where: [...this.where.filter((other) => !other.startsWith(start)), condition] };
+    return { stream, since, until, by, text, positions, offset, where: [...new Set([...this.where, condition])] };
   }
 
   /** @param {Parameters} parameters of the read */

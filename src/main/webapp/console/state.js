@@ -2,9 +2,32 @@
 
 import { Refused } from './api.js';
 import { $, element, entitle, host, list, number, say, span } from './page.js';
+import { isPassive, lag, siteTrouble } from './sites.js';
+
+/** Why this node has no primary although the log may have one; null if it should have one. */
+function apart(cluster) {
+  const { primary, state, logId, site, members, url, readOnlyReason } = cluster;
+  if (primary) return null;
+  if (isPassive(cluster)) {
+    const trouble = siteTrouble(site);
+    const others = site.other.map((node) => node.url);
+    if (site.role === 'FENCED') return { state: 'bad', title: 'Fenced site', why: `It accepts no more appends${trouble && `; ${trouble}`}`, others };
+    if (trouble) return { state: 'warn', title: 'Standby site', why: `It does not follow the log: ${trouble}`, others };
+    return { state: 'good', title: 'Standby site', why: `Its lag is ${lag(site.lagSeconds)}. Appends, consumers and rules need the active site:`, others };
+  }
+  const others = members.filter((other) => other !== url);
+  if (state === 'removed') return { state: 'warn', title: 'Not a member', why: 'This node gets no new entries. For the state of the log, ask a member:', others };
+  return logId ? null : { state: 'warn', title: 'No log yet', why: `No primary has called this node${readOnlyReason ? `: ${readOnlyReason}` : ''}`, others };
+}
 
 /** Shows the primary, and whether every entry is stored on a majority. */
-export function drawPrimary({ role, primary, leadership: [last], epoch, quorum, nodes, end, committed }) {
+export function drawPrimary(cluster) {
+  const { role, primary, leadership: [last], epoch, quorum, nodes, end, committed } = cluster;
+  const place = apart(cluster);
+  if (place) {
+    say($('lead'), place.title);
+    return say($('epoch'), '');
+  }
   say($('lead'), primary ? `${host(primary)} is the primary` : 'No primary');
   say($('epoch'), [
     last && (role === 'PRIMARY' || !primary) && `for ${span(Date.now() - new Date(last.at))}`,
@@ -16,16 +39,20 @@ export function drawPrimary({ role, primary, leadership: [last], epoch, quorum, 
 
 /**
  * Sums up the health of the log, for the header. A problem of the nodes comes first.
- * @param {{ primary?: string, readOnlyReason?: string, stalledSeconds?: number }} cluster
  * @param {{ url: string, state: string }[]} nodes
  * @param {import('./consumer-health.js').Health | null} consumers
  */
-export function drawHealth({ primary, readOnlyReason, stalledSeconds }, nodes, consumers) {
+export function drawHealth(cluster, nodes, consumers) {
+  const { primary, readOnlyReason, stalledSeconds, site } = cluster;
+  const place = apart(cluster);
   const ill = nodes.filter(({ state }) => state === 'bad' || state === 'warn');
   const isKnown = consumers && nodes.every(({ state }) => state !== 'unknown');
-  if (!primary || readOnlyReason) showHealth({ state: 'bad', text: primary ? 'Read-only' : 'No primary' });
+  if (place) showHealth({ state: nodes.some(({ isSelf, state }) => isSelf && state === 'bad') ? 'bad' : place.state, text: place.title });
+  else if (!primary || readOnlyReason) showHealth({ state: 'bad', text: primary ? 'Read-only' : 'No primary' });
   else if (stalledSeconds) showHealth({ state: 'bad', text: 'Commits nothing' });
   else if (ill.length > 0) showHealth({ state: 'warn', text: `${ill.map(({ url }) => host(url)).join(', ')} ${ill.length === 1 ? 'is' : 'are'} not healthy` });
+  else if (siteTrouble(site)) showHealth({ state: 'warn', text: 'The standby site has a problem', title: siteTrouble(site) });
+  else if (cluster.rules?.waiting.length > 0 && consumers?.state !== 'warn') showHealth({ state: 'warn', text: 'A change of the rules waits', href: '#rules' });
   else showHealth(isKnown ? consumers : { state: 'soft', text: 'Checking …' });
 }
 
@@ -35,9 +62,12 @@ function showHealth({ state, text, href = '#cluster', title = '' }) {
 }
 
 /** Shows the problems that the node reports. */
-export function drawTrouble({ url, primary, members, readOnlyReason, stalledSeconds, mayBeLost }) {
+export function drawTrouble(cluster) {
+  const { url, primary, members, readOnlyReason, stalledSeconds, mayBeLost } = cluster;
+  const place = apart(cluster);
   const why = `Appends are refused${readOnlyReason ? `: ${readOnlyReason}` : ''}`;
-  if (!primary) warn('No primary', why, members.filter((other) => other !== url));
+  if (place) warn(place.title, place.why, place.others, place.state);
+  else if (!primary) warn('No primary', why, members.filter((other) => other !== url));
   else if (stalledSeconds && !readOnlyReason) warn('The log commits nothing', `Entries have waited for ${stalledSeconds} s without progress`, []);
   else warn(readOnlyReason ? 'Read-only' : '', why, []);
   document.body.classList.remove('stale');
@@ -55,9 +85,10 @@ export function drawLost(error, cluster, since) {
 }
 
 /** Changes the text only if it differs, so that screen readers read it once. */
-function warn(title, why, elsewhere) {
+function warn(title, why, elsewhere, state = 'bad') {
   const [loud, more, others] = $('trouble').children;
-  entitle('alarm', title.toUpperCase());
+  entitle('alarm', state === 'bad' ? title.toUpperCase() : title);
+  $('trouble').classList.toggle('calm', state !== 'bad');
   $('trouble').hidden = !title;
   say(loud, title);
   say(more, title && why);

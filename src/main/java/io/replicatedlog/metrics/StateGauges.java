@@ -147,6 +147,14 @@ public class StateGauges {
                 "Protected names and prefixes",
                 () -> node.rules().known().streams().protect().size());
         gauge(
+                "replicatedlog.holds",
+                "Names and prefixes under a legal hold",
+                () -> node.rules().known().streams().holds().size());
+        gauge(
+                "replicatedlog.forks",
+                "Restores and takeovers that this log descends from",
+                () -> identity.load().lineage().forks().size());
+        gauge(
                 "replicatedlog.waiting.rule.changes",
                 "Changes of the rules that will lift a protection or delete more",
                 () -> node.rules().known().book().waiting().size());

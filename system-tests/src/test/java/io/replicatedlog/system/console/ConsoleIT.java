@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -163,6 +165,7 @@ class ConsoleIT {
         page.awaitText("#lead", host(dies) + " is the primary");
         page.awaitText("#nodes li:nth-child(2)", host(next) + " this node\nfollows");
         append("by way of a secondary", "3");
+        page.awaitText("#appended", host(cluster.secondary(2)) + " has stored it");
         page.awaitText("#appended", "stored on 3 of 3 requested nodes");
 
         dies.kill();
@@ -623,6 +626,55 @@ class ConsoleIT {
             page.awaitText("#health", "Commits nothing");
             page.awaitText("#trouble", "The log commits nothing\nEntries have waited for 12 s without progress");
             page.awaitText("#nodes li:nth-child(1)", "primary, commits no appends");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            "logId":"a","state":"removed"                                           | Not a member | ask a member
+            "state":"member"                                                        | No log yet   | No primary has called
+            "logId":"a","site":{"role":"STANDBY","lagSeconds":0.2,"other":[]}       | Standby site | Its lag is 0.2 s
+            "logId":"a","site":{"role":"STANDBY","lagSeconds":75,"other":[]}        | Standby site | does not follow the log: the lag is 1 min
+            "logId":"a","site":{"role":"FENCED","problem":"Run rejoin","other":[]}  | Fenced site  | no more appends; Run rejoin
+            """)
+    void shouldSayWhyANodeHasNoPrimaryOfItsOwn(String members, String title, String why) {
+        String document = """
+                {"role":"SECONDARY","url":"http://node4:8080","leadership":[],"start":0,"end":0,"committed":0,
+                 "members":["http://node1:8080"],"learners":[],"membership":[],"storage":{"kind":"file","durable":0},%s}
+                """.formatted(members);
+
+        pretending(document, () -> {
+            page.awaitText("#trouble", why);
+            page.awaitText("#health", title);
+            assertThat(page.find("body").getText()).doesNotContain("No primary\n");
+        });
+    }
+
+    @Test
+    void shouldCallANewNodeAddedOnlyOnceItIsAMember() {
+        String hasLearner = """
+                const real = fetch;
+                const url = 'http://node4:8080';
+                window.standing = 'learner';
+                window.fetch = async (path, options) => {
+                  if (path === 'api/v1/cluster/nodes') return Response.json({ url });
+                  if (path !== 'api/v1/cluster') return real(path, options);
+                  const cluster = await (await real(path)).json();
+                  cluster[standing + 's'].push(url);
+                  cluster.secondaries.push({ url, state: standing, health: 'HEALTHY', acknowledged: 1 });
+                  return Response.json(cluster);
+                };
+                """;
+        withScript(hasLearner, () -> {
+            page.awaitText("#nodes", "learner, being filled");
+            ask("add", "http://node4:8080");
+            page.confirm("?");
+            page.awaitText("#operated", "it becomes a member once it has the whole log");
+            assertThat(page.find("#health").getText()).doesNotContain("not healthy");
+
+            browser.executeScript("standing = 'member'");
+
+            page.awaitText("#operated", "done; it is a member");
         });
     }
 

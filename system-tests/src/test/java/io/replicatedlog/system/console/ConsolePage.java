@@ -14,12 +14,13 @@ import java.util.Map;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
+import org.openqa.selenium.Point;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 
 /** Uses the console as a person does. */
-record ConsolePage(ChromeDriver browser) {
+public record ConsolePage(ChromeDriver browser) {
 
     /** The directory for pictures; without it a test takes none. */
     private static final String PICTURES = System.getProperty("console.pictures");
@@ -27,7 +28,7 @@ record ConsolePage(ChromeDriver browser) {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** Loads the page anew, also if only its address differs. */
-    void open(String url) {
+    public void open(String url) {
         browser.get("about:blank");
         browser.get(url);
     }
@@ -36,12 +37,23 @@ record ConsolePage(ChromeDriver browser) {
         return browser.findElement(By.cssSelector(selector));
     }
 
-    /** Waits for the element, which the page may also redraw meanwhile. */
+    /** Waits for the element, which the page may also redraw or enable meanwhile. */
     void click(String selector) {
-        await(selector)
-                .atMost(PATIENCE)
-                .ignoreExceptions()
-                .untilAsserted(() -> find(selector).click());
+        await(selector).atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+            assertThat(find(selector).isEnabled()).isTrue();
+            find(selector).click();
+        });
+    }
+
+    public void enterToken(String token) {
+        awaitText("#token-form", "requires a bearer token");
+        fill("#token", token);
+        find("#token").sendKeys(Keys.ENTER);
+    }
+
+    /** Clicks at a point of the window, whatever is there. */
+    void tap(Point point) {
+        new Actions(browser).moveToLocation(point.getX(), point.getY()).click().perform();
     }
 
     void confirm(String question) {
@@ -83,7 +95,7 @@ record ConsolePage(ChromeDriver browser) {
         await().atMost(PATIENCE).until(this::offsets, List.of(offsets)::equals);
     }
 
-    void awaitText(String selector, String text) {
+    public void awaitText(String selector, String text) {
         await(selector + " says " + text)
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(100))
@@ -127,7 +139,7 @@ record ConsolePage(ChromeDriver browser) {
     }
 
     /** Checks the present view on a phone. Takes pictures of it: as it is, dark, and narrow. */
-    void look(String name) {
+    public void look(String name) {
         picture(name);
         prefer("dark");
         picture(name + "-dark");

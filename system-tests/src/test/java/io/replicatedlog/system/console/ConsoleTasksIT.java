@@ -38,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.Point;
+import org.openqa.selenium.Rectangle;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 
@@ -79,9 +81,7 @@ class ConsoleTasksIT {
 
     private void enter(String address, String token) {
         page.open(secondary.url() + "/" + address);
-        page.awaitText("#token-form", "requires a bearer token");
-        page.fill("#token", token);
-        page.find("#token").sendKeys(Keys.ENTER);
+        page.enterToken(token);
     }
 
     private void enterAsAdministrator(String address) {
@@ -269,6 +269,8 @@ class ConsoleTasksIT {
         assertThat(browser.getCurrentUrl()).endsWith("#entries?text=match");
         page.click("#newest");
         page.awaitText("#entries li:first-child .offset", "1499");
+        browser.navigate().refresh();
+        page.awaitText("#entries-state", "The newest 100");
     }
 
     @Test
@@ -441,6 +443,9 @@ class ConsoleTasksIT {
         page.click("#to-consumers");
         page.awaitText("#consumers-table", "billing");
         page.requireAccessible();
+        page.click("#to-rules");
+        page.awaitText("#rules-state", "There are no rules");
+        page.requireAccessible();
         page.click("#to-cluster");
         page.awaitText("#lead", "is the primary");
         page.requireAccessible();
@@ -451,10 +456,7 @@ class ConsoleTasksIT {
         List<Long> handled = new CopyOnWriteArrayList<>();
         AtomicBoolean isMended = new AtomicBoolean();
         long bad = order(1);
-        try (LogClient log = LogClient.builder(secondary.url())
-                .sslContext(cluster.trust)
-                .token(() -> cluster.tokens.of("log-admin"))
-                .build()) {
+        try (LogClient log = connect()) {
             log.consume("billing", "order-*", new ConsumerOptions().attempts(2), entry -> {
                 if (entry.message().contains("paid") && !isMended.get()) {
                     throw new IllegalStateException("no account for <b>card</b>");
@@ -504,20 +506,183 @@ class ConsoleTasksIT {
 
     @Test
     void shouldCallARetryRequestedWhileNoInstanceRunsAndSayWhereAProgramsOutputIs() {
+        showDeadLetter();
+        page.awaitText("#failed", "in the output of \"replicated-log consume\"");
+        requestRetry();
+    }
+
+    /** Returns the offset of the dead letter. No instance of its consumer runs. */
+    private long showDeadLetter() {
         long bad = order(1);
-        append(
+        long letter = append(
                 "billing",
                 "failed:billing",
                 "{\"offset\":%d,\"stream\":\"order-1\",\"attempts\":1,\"error\":\"the program ended with status 3\"}"
                         .formatted(bad));
-        append("billing", "consumer:billing", "{\"streams\":\"order-*\",\"next\":%d}".formatted(bad + 1));
+        append(
+                "billing",
+                "consumer:billing",
+                "{\"streams\":\"order-*\",\"next\":%d,\"failed\":1}".formatted(letter + 1));
         enterAsAdministrator("#consumers?name=billing");
-        page.awaitText("#failed", "in the output of \"replicated-log consume\"");
+        page.awaitText("#failed", "of order-1");
+        return letter;
+    }
 
+    private void requestRetry() {
         page.click("#retry");
         page.confirm("once an instance runs");
-
         page.awaitText("#changed", "requested; waiting for an instance of the consumer to start");
+    }
+
+    @Test
+    void shouldSayThatARetriedEntryWasDismissedMeanwhile() {
+        showDeadLetter();
+        requestRetry();
+
+        primary.admin().post("/api/v1/consumers/billing/dismiss", "{}");
+
+        page.awaitText("#changed.bad", "1 failed entry was dismissed meanwhile, without being handled");
+    }
+
+    @Test
+    void shouldSayThatTheDeadLetterOfARetryWasTrimmed() {
+        long letter = showDeadLetter();
+        requestRetry();
+
+        primary.admin().post("/api/v1/trim", "{\"force\":true,\"before\":%d}".formatted(letter + 1));
+
+        try (LogClient log = connect()) {
+            log.consume("billing", "order-*", new ConsumerOptions(), _ -> {});
+            page.awaitText("#changed.bad", "a trim has deleted dead letters or entries, which were never handled");
+        }
+    }
+
+    private LogClient connect() {
+        return LogClient.builder(secondary.url())
+                .sslContext(cluster.trust)
+                .token(() -> cluster.tokens.of("log-admin"))
+                .build();
+    }
+
+    @Test
+    void shouldNotTakeADoubleTapForAConfirmation() {
+        showDeadLetter();
+        page.asPhone(() -> {
+            page.click("#dismiss");
+            Rectangle button = page.find("#confirm [value=confirmed]").getRect();
+            Point middle = new Point(
+                    button.getX() + button.getWidth() / 2,
+                    page.top("#confirm [value=confirmed]") + button.getHeight() / 2);
+            page.click("#confirm [value='']");
+
+            page.click("#dismiss");
+            page.tap(middle);
+
+            assertThat(page.find("#confirm").isDisplayed()).isTrue();
+            await().pollDelay(Duration.ofSeconds(1))
+                    .until(() -> page.find("#changed").getText(), String::isEmpty);
+            page.tap(middle);
+            page.awaitText("#changed", "done at");
+        });
+    }
+
+    @Test
+    void shouldPutAFieldIntoTheSpreadsheetThatOnlyOlderEntriesHave(@TempDir Path downloads) throws IOException {
+        append("shop", "order-1", "{\"coupon\":\"spring\"}");
+        primary.admin().post("/api/v1/append", io.replicatedlog.system.fixture.LogClient.bulk("newer", 250, 3));
+        saveIn(downloads);
+        enterAsAdministrator("");
+        page.awaitText("#entries-state", "The newest 100");
+
+        page.asPhone(() -> {
+            page.click("#download-csv");
+            page.awaitText("#fields", "coupon");
+            assertThat(page.top("#spreadsheet [value=confirmed]")).isBetween(0, 800);
+            page.click("#spreadsheet [value=confirmed]");
+        });
+
+        assertThat(saved(downloads)).content().contains("\"writer\",\"coupon\"", "\"spring\"");
+    }
+
+    @Test
+    void shouldKeepTwoConditionsOnOneFieldAndSayWhyNothingMatches() {
+        long both = append("shop", "order-1", "{\"tags\":[\"red\",\"new\"]}");
+        long one = append("shop", "order-2", "{\"tags\":[\"new\"]}");
+        enterAsAdministrator("#entries?where=tags=red");
+        page.awaitOffsets(both);
+
+        page.find("#where").sendKeys("tags=new", Keys.ENTER);
+        page.awaitText("#conditions", "tags=new");
+        page.awaitOffsets(both);
+        page.find("#where").sendKeys("tags=old", Keys.ENTER);
+        page.awaitText("#entries-state", "No entry matches. All conditions must match");
+
+        page.find("#conditions .clear").sendKeys(Keys.ENTER);
+        page.awaitOffsets(one, both);
+        assertThat(page.focused()).isEqualTo(page.find("#entries-state"));
+        page.find("#where").sendKeys("tags=red, tags=new", Keys.ENTER);
+        page.awaitText("#entries-state", "No entry matches. Enter one condition at a time");
+    }
+
+    @Test
+    void shouldShowNothingOldAfterATrimOfEverything() {
+        long end = order(1) + 1;
+        enterAsAdministrator("");
+        page.awaitText("#streams", "order-1");
+
+        primary.admin().post("/api/v1/trim", "{\"before\":%d}".formatted(end));
+
+        page.awaitText("#entries-state", "The log has no entries. Older entries were trimmed");
+        await().until(() -> page.find("#streams").getText(), "All streams"::equals);
+        page.click("#to-overview");
+        page.awaitText("#traffic-state", "No entries since the last trim");
+    }
+
+    @Test
+    void shouldPlaceAHoldPreviewAWaitingChangeAndCancelIt() throws IOException {
+        order(1);
+        enterAsAdministrator("#rules");
+        page.awaitText("#rules-state", "There are no rules");
+        page.find("#rule-terms").sendKeys("a b c", Keys.ENTER);
+        page.awaitText("#rules-changed", "the preview has failed: The rule is invalid");
+
+        page.fill("#rule-reason", "case <b>4711");
+        page.fill("#rule-terms", "audit-*");
+        page.click("#add-rule button");
+        page.awaitText("#confirm", "Add hold audit-*?\nThis applies at once.");
+        assertThat(page.find("#rules-changed").getText()).isEmpty();
+        page.confirm("?");
+        page.awaitText("#rules-table", "operations case <b>4711");
+        assertThat(primary.admin()
+                        .post("/api/v1/erase", "{\"streams\":\"audit-*\"}")
+                        .body())
+                .contains("hold audit-*");
+
+        page.find("#rule-kind").sendKeys("expire");
+        page.find("#rule-terms").sendKeys("order-* 1s", Keys.ENTER);
+        page.confirm("you can cancel it until then");
+        page.awaitText("#rules-changed", "not yet; change ");
+        page.awaitText("#waiting", "will add expire order-* 1s in 23 h");
+        await().atMost(Duration.ofSeconds(60)).until(() -> {
+            browser.navigate().refresh();
+            page.awaitText("#waiting .preview", "With this change");
+            return page.find("#waiting .preview").getText().contains("2 messages are due to expire");
+        });
+        page.awaitText("#health", "A change of the rules waits");
+        page.look("rules");
+
+        page.click("#rules-table .remove");
+        page.confirm("Remove hold audit-*?");
+        page.awaitText("#waiting", "will remove hold audit-*");
+        page.click("#waiting .cancel");
+        page.confirm("The log will not add expire order-* 1s");
+        page.awaitText("#waiting li:only-child", "will remove hold audit-*");
+        assertThat(primary.admin().get("/api/v1/rules").body()).doesNotContain("expire");
+
+        browser.switchTo().newWindow(WindowType.TAB);
+        enter("#rules", cluster.tokens.named("support", "log-reader:audit-*"));
+        page.awaitText("#rules-table", "hold audit-*");
+        assertThat(page.find("#rules-view").getText()).doesNotContain("4711", "Remove", "Cancel", "New rule");
     }
 
     @Test

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.openqa.selenium.Keys;
 import org.openqa.selenium.chrome.ChromeDriver;
 
 /** An operator frees the consumer billing, at a secondary, with TLS and the consumer's own limited token. */
@@ -360,9 +359,7 @@ class StuckConsumerIT {
             started.add(browser::quit);
             page = new ConsolePage(browser);
             page.open(secondary.url() + "/#consumers?name=billing");
-            page.awaitText("#token-form", "requires a bearer token");
-            page.fill("#token", token);
-            page.find("#token").sendKeys(Keys.ENTER);
+            page.enterToken(token);
         }
 
         @Override
