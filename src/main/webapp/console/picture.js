@@ -44,7 +44,7 @@ export class Picture {
     say(says, node.says);
     const isKnown = node.holds !== undefined;
     const behind = isKnown ? Math.max(0, end - node.holds) : 0;
-    say(holds, !isKnown ? '' : behind && node.state !== 'good' ? `${number.format(behind)} behind` : `up to ${number.format(node.holds)}`);
+    say(holds, !isKnown ? '' : behind && (node.state !== 'good' || node.isLearner) ? `${number.format(behind)} behind` : `up to ${number.format(node.holds)}`);
     const parts = isKnown ? [
       ...runs.map(({ from, shade }, i) => ({ kind: shade, from, to: Math.min(node.holds, runs[i + 1]?.from ?? Infinity) })),
       { kind: 'lacks', from: Math.max(start, node.holds), to: end },

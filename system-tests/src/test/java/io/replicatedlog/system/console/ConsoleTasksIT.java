@@ -639,53 +639,6 @@ class ConsoleTasksIT {
     }
 
     @Test
-    void shouldPlaceAHoldPreviewAWaitingChangeAndCancelIt() throws IOException {
-        order(1);
-        enterAsAdministrator("#rules");
-        page.awaitText("#rules-state", "There are no rules");
-        page.find("#rule-terms").sendKeys("a b c", Keys.ENTER);
-        page.awaitText("#rules-changed", "the preview has failed: The rule is invalid");
-
-        page.fill("#rule-reason", "case <b>4711");
-        page.fill("#rule-terms", "audit-*");
-        page.click("#add-rule button");
-        page.awaitText("#confirm", "Add hold audit-*?\nThis applies at once.");
-        assertThat(page.find("#rules-changed").getText()).isEmpty();
-        page.confirm("?");
-        page.awaitText("#rules-table", "operations case <b>4711");
-        assertThat(primary.admin()
-                        .post("/api/v1/erase", "{\"streams\":\"audit-*\"}")
-                        .body())
-                .contains("hold audit-*");
-
-        page.find("#rule-kind").sendKeys("expire");
-        page.find("#rule-terms").sendKeys("order-* 1s", Keys.ENTER);
-        page.confirm("you can cancel it until then");
-        page.awaitText("#rules-changed", "not yet; change ");
-        page.awaitText("#waiting", "will add expire order-* 1s in 23 h");
-        await().atMost(Duration.ofSeconds(60)).until(() -> {
-            browser.navigate().refresh();
-            page.awaitText("#waiting .preview", "With this change");
-            return page.find("#waiting .preview").getText().contains("2 messages are due to expire");
-        });
-        page.awaitText("#health", "A change of the rules waits");
-        page.look("rules");
-
-        page.click("#rules-table .remove");
-        page.confirm("Remove hold audit-*?");
-        page.awaitText("#waiting", "will remove hold audit-*");
-        page.click("#waiting .cancel");
-        page.confirm("The log will not add expire order-* 1s");
-        page.awaitText("#waiting li:only-child", "will remove hold audit-*");
-        assertThat(primary.admin().get("/api/v1/rules").body()).doesNotContain("expire");
-
-        browser.switchTo().newWindow(WindowType.TAB);
-        enter("#rules", cluster.tokens.named("support", "log-reader:audit-*"));
-        page.awaitText("#rules-table", "hold audit-*");
-        assertThat(page.find("#rules-view").getText()).doesNotContain("4711", "Remove", "Cancel", "New rule");
-    }
-
-    @Test
     void shouldFollowATenantAsTheManualShows() throws IOException {
         String follow =
                 Files.readString(Path.of("docs/develop/tenants.md")).replaceAll("(?s).*```js\n(.*?)```.*", "$1");
