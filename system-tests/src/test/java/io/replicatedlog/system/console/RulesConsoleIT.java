@@ -9,6 +9,7 @@ import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
-import java.security.GeneralSecurityException;
 
 /** Rules in the console of a secondary, with TLS and tokens. The cluster is its own, because changes wait for their day. */
 @Timeout(240)
@@ -49,7 +49,10 @@ class RulesConsoleIT {
     }
 
     private void enter(String token) {
-        Member secondary = cluster.members.stream().filter(member -> !member.equals(primary)).findFirst().orElseThrow();
+        Member secondary = cluster.members.stream()
+                .filter(member -> !member.equals(primary))
+                .findFirst()
+                .orElseThrow();
         page.open(secondary.url() + "/#rules");
         page.enterToken(token);
     }
