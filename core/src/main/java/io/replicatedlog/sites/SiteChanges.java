@@ -32,9 +32,10 @@ record SiteChanges(SiteParts parts, Runnable changed) {
                     .get()
                     .copy()
                     .map(own -> succession.of(own, parts.leadership().hasPrimary(), report))
-                    .orElseGet(() -> before.logId().isEmpty() && parts.log().end() == 0
-                            ? succession.ofEmptyNode(theirs)
-                            : Succession.Step.NONE);
+                    .orElseGet(
+                            () -> before.members().isEmpty() && (parts.log().end() == 0 || before.isOf(theirs.logId()))
+                                    ? succession.ofEmptyNode(theirs)
+                                    : Succession.Step.NONE);
             switch (step) {
                 case NONE -> {}
                 case UPDATE_MEMBERS ->

@@ -21,7 +21,7 @@ record Succession(Sites sites) {
         FOLLOW_FORK
     }
 
-    /** For a node without a log. Its own site gives it one by replication, which also finds out whether its disk was lost. */
+    /** For a node that has stored no members yet. Its own site gives it the log by replication, which also finds out whether its disk was lost. */
     Step ofEmptyNode(Copy theirs) {
         return sites.isOther(theirs.members())
                         && !sites.isOwn(theirs.members())

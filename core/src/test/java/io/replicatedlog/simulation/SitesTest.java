@@ -349,6 +349,24 @@ class SitesTest {
         });
     }
 
+    @Test
+    void shouldCopyToAReplacedDiskThatKnowsOnlyTheLogsIdAtTheSwitch() {
+        run(() -> {
+            Node replaced =
+                    siteA.stream().filter(node -> !node.isPrimary()).findFirst().orElseThrow();
+            replaced.loseStorage();
+            replaced.startIfDown();
+            sites.await("its first batch", () -> replaced.identity().logId().isPresent());
+            assertThat(replaced.identity().members()).isEmpty();
+            sites.isolate(replaced, true);
+
+            switchTo(siteB);
+            sites.isolate(replaced, false);
+
+            sites.checkAll();
+        });
+    }
+
     // --- a takeover
 
     @Test

@@ -145,7 +145,7 @@ final class TwoSites {
         int count = number % 7 == 0 ? 12 : 1; // more than one fetch of the smallest size
         String message = "message " + number + " " + "x".repeat(number % 7 == 0 ? 250 : 20);
         Runnable served = invariants.begin(primary);
-        long committed = primary.committed();
+        long end = primary.log().end();
         Append.Accepted accepted = primary.process()
                 .intake()
                 .append(
@@ -164,7 +164,7 @@ final class TwoSites {
                         OptionalInt.empty());
         return accepted.outcome().thenAccept(outcome -> {
             if (outcome.satisfied()) {
-                if (outcome.offset() >= committed) { // the answer to a repeated key stays true
+                if (outcome.offset() >= end) { // the answer to a repeated key stays true
                     served.run();
                 }
                 invariants.acknowledged(
