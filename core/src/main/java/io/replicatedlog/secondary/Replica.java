@@ -701,7 +701,8 @@ public final class Replica {
      */
     public synchronized void skipTo(Predicate<Identity> isWanted, long start, long previousEpoch, Runnable beforeLoss) {
         if (isWanted.test(store.load()) && start > committed.get()) {
-            if (!endsWith(start, previousEpoch)) {
+            // Half an append must not count as committed, because a primary would drop it.
+            if (!endsWith(start, previousEpoch) || log.appendBoundaryAtOrBefore(start) < start) {
                 beforeLoss.run();
                 store.update(identity -> identity.copying(previousEpoch, 1));
                 forgetComparison();

@@ -367,6 +367,37 @@ class SitesTest {
         });
     }
 
+    @Test
+    void shouldCommitNoHalfAppendAfterATrimInsideIt() {
+        run(() -> {
+            Node primary = sites.awaitPrimary(siteA);
+            long first = primary.log().end();
+            sites.append(siteA, 1); // of twelve messages
+            Node behind = siteA.stream()
+                    .filter(node -> node.log().end() > first + 5 && node.committed() == first)
+                    .findFirst()
+                    .orElseThrow();
+            sites.isolate(behind, true);
+            time.runFor(500);
+            sites.trim(primary, first + 5);
+            sites.await(
+                    "the trim", () -> siteB.stream().allMatch(node -> node.log().start() == first + 5));
+            switchTo(siteB);
+            sites.await(
+                    "the old site's trim",
+                    () -> siteA.stream()
+                                    .filter(node -> node.log().start() == first + 5)
+                                    .count()
+                            == 2);
+
+            sites.isolate(behind, false);
+            sites.await("its next entries", () -> behind.committed() > first);
+
+            assertThat(behind.log().start()).isEqualTo(first + 5);
+            sites.checkAll();
+        });
+    }
+
     // --- a takeover
 
     @Test
