@@ -330,6 +330,20 @@ class LeadershipTest {
                 .anyMatch(line -> line.contains(gapMs + " ms after the last heartbeat"));
     }
 
+    /** In a transfer, the last heartbeat is still recent when the winner stores its epoch. */
+    @Test
+    void shouldNotRecordItselfBeforeItIsEstablished() {
+        node.receivesHeartbeat(2, LAST_EPOCH);
+
+        node.identity.update(own -> own.leading(
+                new Epoch(own.logId().orElseThrow(), LAST_EPOCH + 1),
+                member(1).url(),
+                own.members().orElseThrow()));
+        node.passes(TIMEOUT_MS / 4);
+
+        assertThat(node.leadership.history().current()).isEmpty();
+    }
+
     @Test
     void shouldRecordAPrimaryThatSendsHeartbeatsAgain() {
         node.receivesHeartbeat(2, LAST_EPOCH);

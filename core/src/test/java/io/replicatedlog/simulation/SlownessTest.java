@@ -99,27 +99,6 @@ class SlownessTest {
     }
 
     @Test
-    void shouldListASuccessorOnlyOnceItIsEstablished() {
-        PacedCluster.forEachSeed(SEEDS, 3, paced -> {
-            Node primary = paced.start();
-            Node successor = paced.others(primary).get(0);
-            successor.machine.slowDisk.setFsyncMs(20 + paced.random.nextInt(150));
-            BooleanSupplier listsItself = () -> successor
-                    .process()
-                    .leadership()
-                    .history()
-                    .current()
-                    .filter(change -> change.primary().equals(Optional.of(successor.member)))
-                    .isPresent();
-
-            primary.machine.execute(() -> primary.process().leadership().transferLeadership(successor.member));
-
-            paced.await("its own entry", 10_000, listsItself);
-            assertThat(successor.process().primaryLog().isEstablished()).isTrue();
-        });
-    }
-
-    @Test
     void shouldNotOutbidTheCandidateWhoseVoteItIsStoring() {
         PacedCluster.forEachSeed(SEEDS, 3, paced -> {
             Node primary = paced.start();
