@@ -56,12 +56,7 @@ class LogIdsTest {
     void shouldRefuseAReadOfAnotherLog(
             String header, String parameter, String level, String route, String atOnce, String afterWait)
             throws NoSuchMethodException {
-        Method method = LogIdsTest.class.getDeclaredMethod(route);
-        LogIds filter = new SampleBeans()
-                .with(ResourceInfo.class, stub(ResourceInfo.class, (name, none) -> method))
-                .with(Instance.class, stub(Instance.class, (name, none) -> identity))
-                .with(HttpServletResponse.class, stub(HttpServletResponse.class, (name, any) -> null))
-                .get(LogIds.class);
+        LogIds filter = filter(route, identity, "true");
         MultivaluedMap<String, String> query = new MultivaluedHashMap<>();
         query.putSingle("logId", id(parameter));
         query.putSingle("level", level);
@@ -84,23 +79,27 @@ class LogIdsTest {
                 .complete();
         Identity stored = Map.of("none", empty, "unfinished", following, "whole", following.matchedEpoch())
                 .get(log);
+        LogIds filter = filter("read", stub(IdentityStore.class, (name, none) -> stored), mayCreateLog);
+
+        assertThat(outcome(() -> filter.filter(request(null, new MultivaluedHashMap<>()))))
+                .isEqualTo(expected);
+    }
+
+    private static LogIds filter(String route, IdentityStore identity, String mayCreateLog)
+            throws NoSuchMethodException {
         NodeConfig config = new NodeConfigReader(
                         name -> Optional.of(mayCreateLog).filter(any -> "replicatedlog.create-log".equals(name)),
                         1 << 30,
                         type -> false)
                 .read();
-        // The filter asks for the identity first, and only once.
-        Iterator<Object> beans = List.of(stub(IdentityStore.class, (name, none) -> stored), config)
-                .iterator();
-        Method method = LogIdsTest.class.getDeclaredMethod("read");
-        LogIds filter = new SampleBeans()
+        // The filter asks for each once, and in this order.
+        Iterator<Object> beans = List.of(config, identity).iterator();
+        Method method = LogIdsTest.class.getDeclaredMethod(route);
+        return new SampleBeans()
                 .with(ResourceInfo.class, stub(ResourceInfo.class, (name, none) -> method))
                 .with(Instance.class, stub(Instance.class, (name, none) -> beans.next()))
                 .with(HttpServletResponse.class, stub(HttpServletResponse.class, (name, any) -> null))
                 .get(LogIds.class);
-
-        assertThat(outcome(() -> filter.filter(request(null, new MultivaluedHashMap<>()))))
-                .isEqualTo(expected);
     }
 
     void read() {
