@@ -39,6 +39,9 @@ final class SiteInvariants {
 
     private final Map<UUID, Lineage> lineages = new HashMap<>();
 
+    /** By log, its start when it began. A forced takeover of an unfinished copy gives up the rules below that. */
+    private final Map<UUID, Long> firstStarts = new HashMap<>();
+
     /** By log, the end of its entries over time. */
     private final Map<UUID, TreeMap<Long, Long>> ends = new HashMap<>();
 
@@ -103,6 +106,7 @@ final class SiteInvariants {
         if (now.equals(before)) {
             return;
         }
+        firstStarts.putIfAbsent(logId, log.start());
         if (!own.lineage().equals(lineages.computeIfAbsent(logId, _ -> own.lineage()))) {
             throw new AssertionError(node + " has another lineage for log " + logId);
         }
@@ -181,8 +185,9 @@ final class SiteInvariants {
         observe();
         long end = node.readableEnd(ReadLevel.COMMITTED);
         List<Entry> history = historyOf(node.identity(), end);
+        long firstStart = firstStarts.getOrDefault(node.identity().logId().orElseThrow(), 0L);
         RuleBook book = RuleBook.EMPTY.after(history.stream()
-                .filter(entry -> entry.kind() == Entry.Kind.RULES)
+                .filter(entry -> entry.kind() == Entry.Kind.RULES && entry.offset() >= firstStart)
                 .toList());
         check(() -> assertThat(node.log().start())
                 .as("the start of the standby node %s", node)
