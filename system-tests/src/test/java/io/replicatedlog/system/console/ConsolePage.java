@@ -20,7 +20,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 
 /** Uses the console as a person does. */
-public record ConsolePage(ChromeDriver browser) {
+record ConsolePage(ChromeDriver browser) {
 
     /** The directory for pictures; without it a test takes none. */
     private static final String PICTURES = System.getProperty("console.pictures");
@@ -28,7 +28,7 @@ public record ConsolePage(ChromeDriver browser) {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** Loads the page anew, also if only its address differs. */
-    public void open(String url) {
+    void open(String url) {
         browser.get("about:blank");
         browser.get(url);
     }
@@ -45,7 +45,7 @@ public record ConsolePage(ChromeDriver browser) {
         });
     }
 
-    public void enterToken(String token) {
+    void enterToken(String token) {
         awaitText("#token-form", "requires a bearer token");
         fill("#token", token);
         find("#token").sendKeys(Keys.ENTER);
@@ -95,7 +95,7 @@ public record ConsolePage(ChromeDriver browser) {
         await().atMost(PATIENCE).until(this::offsets, List.of(offsets)::equals);
     }
 
-    public void awaitText(String selector, String text) {
+    void awaitText(String selector, String text) {
         await(selector + " says " + text)
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(100))
@@ -139,7 +139,7 @@ public record ConsolePage(ChromeDriver browser) {
     }
 
     /** Checks the present view on a phone. Takes pictures of it: as it is, dark, and narrow. */
-    public void look(String name) {
+    void look(String name) {
         picture(name);
         prefer("dark");
         picture(name + "-dark");

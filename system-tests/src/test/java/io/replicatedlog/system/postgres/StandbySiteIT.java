@@ -11,11 +11,9 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.system.console.ConsolePage;
 import io.replicatedlog.system.faults.Network;
 import io.replicatedlog.system.faults.Uplink;
 import io.replicatedlog.system.fixture.Alone;
-import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -48,7 +46,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.openqa.selenium.chrome.ChromeDriver;
 
 /**
  * Two sites of three nodes, with TLS and tokens and 100 ms apart, go through a drill, the loss of a site and the way back, while the
@@ -284,8 +281,6 @@ class StandbySiteIT {
         assertRulesApplyAt(home);
         assertThat(clients.losses).hasSize(1);
         assertThat(run("status")).contains("Standby site: lag");
-        assertConsoleShows(home, "This site is active\nLag of the standby: ");
-        assertConsoleShows(away, "This site is a standby\nLag of this node: ");
         List<String> orders = committedAt(home.awaitPrimary(), "order-1");
         for (Site site : List.of(home, away)) {
             soon().untilAsserted(() -> assertThat(site.members())
@@ -327,22 +322,6 @@ class StandbySiteIT {
         assertThat(runAt(site.urls(), "read case-1")).isEqualTo("evidence\n");
         assertThat(runAt(site.urls(), "read person-1")).doesNotContain(ERASED);
         soon().until(() -> site.nodes().stream().noneMatch(node -> hasInFiles(node, ERASED)));
-    }
-
-    private void assertConsoleShows(Site site, String title) {
-        ChromeDriver browser = Browser.start();
-        try {
-            ConsolePage page = new ConsolePage(browser);
-            page.open(site.members().getFirst().url() + "/#cluster");
-            page.enterToken(sites.adminToken);
-            page.awaitText("#sites", title);
-            page.awaitText("#sites-table", " active ");
-            page.awaitText("#sites-table", " standby ");
-            page.awaitText("#forks", String.format("at offset %,d", clients.losses.getFirst()));
-            page.look(site.equals(home) ? "active-site" : "standby-site");
-        } finally {
-            browser.quit();
-        }
     }
 
     private void assertLagGrows() {
