@@ -72,6 +72,6 @@ VOLUME /data
 EXPOSE 8080 8443
 HEALTHCHECK --interval=5s --timeout=6s --start-period=180s CMD ["node-is-ready", "--serving"]
 LABEL org.opencontainers.image.title="Replicated Log" \
-      org.opencontainers.image.version="0.11.0" \
+      org.opencontainers.image.version="0.12.0" \
       org.opencontainers.image.description="One ordered list of messages on several machines, over plain HTTP"
 CMD ["run-node"]

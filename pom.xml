@@ -6,7 +6,7 @@
 
   <groupId>io.replicatedlog</groupId>
   <artifactId>replicated-log-parent</artifactId>
-  <version>0.11.0</version>
+  <version>0.12.0</version>
   <packaging>pom</packaging>
 
   <name>Replicated Log Parent</name>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.replicatedlog</groupId>
     <artifactId>replicated-log-parent</artifactId>
-    <version>0.11.0</version>
+    <version>0.12.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

@@ -8,7 +8,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <replicated-log.version>0.11.0</replicated-log.version>
+    <replicated-log.version>0.12.0</replicated-log.version>
     <!-- 4.0.2.1 does not resolve, because quarkus-opentelemetry is missing. -->
     <quarkus.version>3.33.2</quarkus.version>
     <quarkus.analytics.disabled>true</quarkus.analytics.disabled>

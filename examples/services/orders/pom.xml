@@ -9,7 +9,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <replicated-log.version>0.11.0</replicated-log.version>
+    <replicated-log.version>0.12.0</replicated-log.version>
     <server.folder>${project.build.directory}/usr/servers/orders</server.folder>
   </properties>
 
