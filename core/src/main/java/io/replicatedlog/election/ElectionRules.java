@@ -165,13 +165,14 @@ final class ElectionRules {
         supportedMs = Clock.LONG_AGO;
     }
 
-    /** The primary, while its heartbeats arrive. */
+    /** The primary, while its heartbeats arrive. Never this node, which stores itself as the primary as soon as it wins. */
     Optional<Member> sender() {
         return step.node()
                 .identity()
                 .primary()
                 .filter(any -> isRecent(heartbeatMs))
-                .map(Member::new);
+                .map(Member::new)
+                .filter(primary -> !primary.equals(settings.self()));
     }
 
     /** Returns whether this node receives heartbeats, or is a primary with a quorum. */

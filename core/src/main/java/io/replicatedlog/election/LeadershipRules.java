@@ -148,11 +148,8 @@ final class LeadershipRules {
 
     private void recordPrimary() {
         Identity own = step.node().identity();
-        Member self = step.settings().self();
-        // A winner stores itself as the primary while its predecessor's heartbeat is still recent.
-        Optional<Member> primary = step.node().isEstablished()
-                ? Optional.of(self)
-                : elections.sender().filter(sender -> !sender.equals(self));
+        Optional<Member> primary =
+                step.node().isEstablished() ? Optional.of(step.settings().self()) : elections.sender();
         long epoch =
                 primary.flatMap(any -> own.currentEpoch()).map(Epoch::number).orElse(own.epoch());
         LeadershipHistory.Change now = new LeadershipHistory.Change(step.node().wallClockMs(), epoch, primary);

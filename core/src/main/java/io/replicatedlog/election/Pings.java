@@ -93,10 +93,8 @@ final class Pings {
 
     /** @return the primary, if this node checks one */
     private Optional<Member> checkPrimary(long periodMs, boolean isAsked) {
-        Optional<Member> primary = elections
-                .sender()
-                .filter(sender ->
-                        !sender.equals(settings.self()) && elections.voters().isPresent());
+        Optional<Member> primary =
+                elections.sender().filter(_ -> elections.voters().isPresent());
         primary.ifPresent(member -> check(member, periodMs, true, isAsked));
         return primary;
     }
