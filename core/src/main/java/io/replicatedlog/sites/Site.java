@@ -11,7 +11,6 @@ import io.replicatedlog.protocol.SiteReport;
 import io.replicatedlog.protocol.SiteReport.Copy;
 import io.replicatedlog.protocol.SiteReport.Grade;
 import io.replicatedlog.rulebook.RulesEntry;
-import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.time.OnceAMinute;
 import io.replicatedlog.time.WakeableTask;
 import java.util.LinkedHashMap;
@@ -40,28 +39,23 @@ public final class Site {
     /** With more lag than so many periods, a standby node counts as cut off. */
     private static final int PERIODS_UP_TO_DATE = 5;
 
-    /** A starting node asks the other site so often, because its very first call may time out while the JVM loads classes. */
-    private static final int FIRST_CALLS = 2;
-
     private final SiteParts parts;
     private final Contacts contacts;
     private final SiteChanges changes;
     private final StandbyCopy copy;
     private final SiteCommands commands;
+    private final AppendGuard appendGuard;
 
     /** The last report of each node, until it was acted on. Guarded by its own monitor. */
     private final Map<Member, SiteReport> unheard = new LinkedHashMap<>();
 
     private final WakeableTask hearing;
 
-    /** Set once the first calls to the other site have ended. */
-    private volatile boolean hasAsked;
-
     private final OnceAMinute<Class<?>> warnings = new OnceAMinute<>();
 
     public Site(SiteParts parts) {
         this.parts = parts;
-        hearing = new WakeableTask(parts.environment().disk(), this::hearAll);
+        hearing = new WakeableTask(parts.environment().disk(), this::hearUnheard);
         contacts = new Contacts(parts, this::report, new Contacts.Listener() {
             @Override
             public void answered(Contacts.Answer answer) {
@@ -79,6 +73,7 @@ public final class Site {
         changes = new SiteChanges(parts, this::callAll);
         copy = new StandbyCopy(parts, contacts, changes::followSwitch);
         commands = new SiteCommands(parts, contacts, changes, this);
+        appendGuard = new AppendGuard(parts, contacts, this::report, this::hearAll);
     }
 
     private StandbyCopy copy() {
@@ -88,8 +83,7 @@ public final class Site {
     /** Called once, before the node can become the primary. */
     public void start() {
         if (!parts.sites().other().isEmpty()) {
-            parts.readOnlyMode().enter(Cause.SITE, "checking whether the other site has taken over");
-            checkOtherSite(FIRST_CALLS);
+            appendGuard.start();
             parts.environment()
                     .scheduler()
                     .every(
@@ -98,49 +92,11 @@ public final class Site {
         }
     }
 
-    /** A site that returns after a takeover is fenced before it accepts an append, if it reaches the new one. */
-    private void checkOtherSite(int calls) {
-        contacts.askOtherSite()
-                .thenAcceptAsync(
-                        answers -> {
-                            answers.forEach(this::hear);
-                            copy.wake();
-                            if (answers.isEmpty() && calls > 1) {
-                                checkOtherSite(calls - 1);
-                            } else {
-                                hasAsked = true;
-                                guardEmptyLog();
-                            }
-                        },
-                        parts.environment().disk());
-    }
-
-    /** A site that has lost its disks must not begin a second log beside the copy at the other site. */
-    private void guardEmptyLog() {
-        Optional<Copy> own = report().copy();
-        contacts.otherSite().stream()
-                .filter(_ -> parts.log().end() == 0)
-                .flatMap(node -> contacts.of(node).report().flatMap(SiteReport::copy).stream())
-                .filter(theirs -> theirs.committed() > 0
-                        && own.filter(copy -> copy.sharedWith(theirs).isPresent())
-                                .isEmpty())
-                .findFirst()
-                .ifPresentOrElse(
-                        theirs -> parts.readOnlyMode()
-                                .enter(
-                                        Cause.SITE,
-                                        "the other site has the entries of log " + theirs.logId()
-                                                + ", and this node has none"),
-                        () -> parts.readOnlyMode().leave(Cause.SITE));
-    }
-
     /** Call it once in each period. May wait for the disk. */
     public void follow() {
         callAll();
         attempt(changes::followSwitch);
-        if (hasAsked) {
-            guardEmptyLog();
-        }
+        appendGuard.check();
     }
 
     /** Tells the other nodes of this one's state now. Does not wait. */
@@ -149,12 +105,16 @@ public final class Site {
         copy.wake();
     }
 
-    private void hearAll() {
+    private void hearUnheard() {
         List<SiteReport> reports;
         synchronized (unheard) {
             reports = List.copyOf(unheard.values());
             unheard.clear();
         }
+        hearAll(reports);
+    }
+
+    private void hearAll(List<SiteReport> reports) {
         reports.forEach(this::hear);
         copy.wake();
     }
