@@ -113,16 +113,7 @@ public final class ThrottledCluster implements AutoCloseable {
                 .map(uplink -> "https://" + uplink.address() + ":" + port)
                 .toList();
         trust = KeyStores.trusting(KeyStores.ofInit(files, urls).trust());
-        Path key = tokens.writePublicKey(files.resolve("test-tokens.pem"));
-        Map<String, String> settings = LibertyCluster.with(
-                Map.of(
-                        "MP_JWT_VERIFY_AUDIENCES",
-                        "ALL_AUDIENCES",
-                        "MP_JWT_VERIFY_ISSUER",
-                        Tokens.ISSUER,
-                        "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
-                        key.toString()),
-                more);
+        Map<String, String> settings = LibertyCluster.with(tokens.settings(files.resolve("test-tokens.pem")), more);
         for (int i = 0; i < NODES; i++) {
             Uplink uplink = uplinks.get(i);
             SlowDisk disk = open(SlowDisk.create(), "slow disks");
