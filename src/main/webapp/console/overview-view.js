@@ -2,7 +2,7 @@
 
 import { link } from './address.js';
 import { call, json } from './api.js';
-import { $, element, host, number, say, time } from './page.js';
+import { $, element, host, labelledRow, number, say, time } from './page.js';
 import { covers, OF_CONSUMER } from './rights.js';
 import { describeRules } from './rules.js';
 import { Selection } from './selection.js';
@@ -141,15 +141,10 @@ function kindRow(kind, recent, { protect = [], expire = [], rules: { holds = [] 
     ...protect.filter(applies).map((streams) => `${scope(streams)}protected`),
     ...expire.map((rule) => rule.split('=')).filter(([streams]) => applies(streams)).map(([streams, age]) => `${streams} expires after ${age}`),
   ];
-  const name = Object.assign(document.createElement('th'), { scope: 'row' });
-  name.append(link(kind, 'entries', { stream: kind }));
   const writers = [...new Set(own.map(({ by }) => by).filter(Boolean))].slice(0, MAX_WRITERS).join(', ');
   const cells = { Rules: rules.join(', '), 'Recent entries': number.format(own.length), Writers: writers, Newest: own.length > 0 ? time(own[0].timestamp) : '' };
-  const row = element('tr');
-  row.append(name, ...Object.entries(cells).map(([label, text]) => {
-    const cell = element('td', '', text);
-    cell.dataset.label = label;
-    return cell;
-  }));
+  const row = labelledRow(Object.keys(cells));
+  row.firstElementChild.append(link(kind, 'entries', { stream: kind }));
+  Object.values(cells).forEach((text, i) => say(row.children[i + 1], text));
   return row;
 }
