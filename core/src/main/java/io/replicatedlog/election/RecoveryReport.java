@@ -55,7 +55,11 @@ final class RecoveryReport {
     void started(boolean lacksLog) {
         if (lacksLog) {
             String why = EmptyLog.FORBIDDEN + ". " + EmptyLog.REMEDY;
-            step.log(WARNING, "Waiting for a primary: " + why);
+            if (step.settings().sites().other().isEmpty()) {
+                step.log(WARNING, "Waiting for a primary: " + why);
+            } else {
+                step.log(INFO, "This node has no log yet, and waits for a primary at either site");
+            }
             secondary(why);
         } else {
             secondary("no heartbeat from a primary yet");

@@ -1,0 +1,92 @@
+package io.replicatedlog.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.system.fixture.Browser;
+import io.replicatedlog.system.fixture.LibertyNode.Place;
+import io.replicatedlog.system.fixture.OutsidePrograms;
+import io.replicatedlog.system.fixture.SecuredSites;
+import io.replicatedlog.system.fixture.SecuredSites.Member;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.openqa.selenium.chrome.ChromeDriver;
+
+/** The consoles of two sites with one node each, with TLS and tokens. */
+@Timeout(400)
+@Alone
+@OutsidePrograms
+class SitesConsoleIT {
+
+    private SecuredSites sites;
+    private Member home;
+    private Member away;
+    private ChromeDriver browser;
+    private ConsolePage page;
+
+    @BeforeEach
+    void start() throws IOException, GeneralSecurityException {
+        List<Place> loopback = List.of(Place.LOOPBACK);
+        sites = new SecuredSites("sites-console", Map.of(), loopback, loopback);
+        sites.home.launch();
+        sites.away.launch();
+        home = sites.home.awaitPrimary();
+        away = sites.away.members().getFirst();
+        browser = Browser.start();
+        page = new ConsolePage(browser);
+    }
+
+    @AfterEach
+    void stop() {
+        sites.close();
+        if (browser != null) {
+            browser.quit();
+        }
+    }
+
+    private void enter(Member member) {
+        page.open(member.url() + "/#cluster");
+        page.enterToken(sites.adminToken);
+    }
+
+    @Test
+    void shouldFollowATakeoverAndARejoin() throws IOException {
+        home.admin().append("order-1", "placed", 1, 5_000);
+        home.admin().append("order-1", "paid", 1, 5_000);
+        away.awaitFollowing();
+        assertThat(away.node().log())
+                .contains("waits for a primary at either site")
+                .doesNotContain("restore a backup");
+        enter(away);
+        page.awaitText("#sites", "This site is a standby\nLag of this node: ");
+        page.awaitText("#sites-table", " standby 2 ");
+        page.awaitText("#sites-table", " active 2");
+        assertThat(page.find("#forks").getText()).isEmpty();
+        page.look("standby-site");
+
+        home.node().kill();
+        page.awaitText("#site-lag.warn", home.url());
+        sites.command("site takeover " + away.url() + " --yes").output();
+        page.awaitText("#sites", "This site is active");
+        page.awaitText("#forks", "at offset 2: ");
+
+        sites.home.launch();
+        page.awaitText("#sites-table", " fenced ");
+        page.awaitText("#site-lag.warn", "Run site rejoin there");
+        enter(home);
+        page.awaitText("#sites", "This site is fenced");
+        page.look("fenced-site");
+
+        sites.command("site rejoin " + home.url()).output();
+        page.awaitText("#sites", "This site is a standby");
+        page.awaitText("#site-lag.soft", " s");
+        page.awaitText("#forks", "at offset 2: ");
+        page.requireAccessible();
+    }
+}
