@@ -1,4 +1,4 @@
-// One instance of a consumer. docs/develop/http-consumers.md has the rules, and the format of a position.
+// One instance of a consumer. docs/internals/positions.md has the rules, and the format of a position.
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';

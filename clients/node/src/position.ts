@@ -1,4 +1,4 @@
-// The format of a consumer's position. docs/develop/http-consumers.md describes it, and clients/positions.txt has valid and invalid ones.
+// The format of a consumer's position. docs/internals/positions.md describes it, and clients/positions.txt has valid and invalid ones.
 
 const STREAMS = /^((?!\.{1,2}$)[\w.~:-]{1,200}|[\w.~:-]{0,200}\*)$/;
 const NUMBER_LIMIT = 1e18;

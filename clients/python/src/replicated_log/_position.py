@@ -1,4 +1,4 @@
-"""The format of a consumer's position. docs/develop/http-consumers.md describes it, and clients/positions.txt
+"""The format of a consumer's position. docs/internals/positions.md describes it, and clients/positions.txt
 has valid and invalid ones."""
 
 import json

@@ -63,8 +63,7 @@ class ManualTest {
 
     /** The linters and {@code PackagedClientsIT} check the files. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {"python/shipping.py", "python/test_shipping.py", "node/shipping.js", "node/shipping.test.js"})
+    @ValueSource(strings = {"python/shipping.py", "node/shipping.js"})
     void shouldShowTheExamplesAsTheyAre(String file) throws IOException {
         assertThat(text("docs/start/first-service.md")).contains("\n" + text("examples/shipping/" + file) + "```");
     }
@@ -98,7 +97,6 @@ class ManualTest {
                 .contains("version = \"" + version.replace("-SNAPSHOT", ".dev0") + "\"");
         assertThat(List.of(text("README.md"), text("docs/start/command-line.md"), text("docs/operate/upgrade.md")))
                 .allMatch(page -> page.contains("replicated-log-" + version + ".jar"));
-        assertThat(text("docs/operate/upgrade.md")).contains("replicated-log " + version);
     }
 
     private static String text(String file) throws IOException {

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * An entry of a stream {@code consumer:NAME}, in the format of {@code docs/develop/http-consumers.md}. {@code clients/positions.txt} has
+ * An entry of a stream {@code consumer:NAME}, in the format of {@code docs/internals/positions.md}. {@code clients/positions.txt} has
  * valid and invalid ones. Immutable.
  *
  * @param json empty if the position has a fault

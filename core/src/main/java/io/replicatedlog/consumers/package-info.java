@@ -3,6 +3,6 @@
  * changes of operators. The instances run in the clients.
  *
  * <p>Start with {@link io.replicatedlog.consumers.ConsumerSurvey} and {@link io.replicatedlog.consumers.PositionChanges}. Page:
- * {@code docs/develop/http-consumers.md}.
+ * {@code docs/internals/positions.md}.
  */
 package io.replicatedlog.consumers;

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * A consumer's record of an entry that it has set aside. The record may repeat the message, so it is erased with that entry.
- * {@code docs/develop/http-consumers.md} has the format.
+ * {@code docs/internals/positions.md} has the format.
  *
  * @param offset of the record
  * @param original the offset of the entry

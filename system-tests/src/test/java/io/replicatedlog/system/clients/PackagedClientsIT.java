@@ -211,14 +211,7 @@ class PackagedClientsIT {
 
     /** A program that consumes must still run when its time is over. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "develop/python-and-node",
-                "compliance/audit-trail",
-                "develop/event-sourcing",
-                "develop/consumers",
-                "../README"
-            })
+    @ValueSource(strings = {"develop/python-and-node", "develop/consumers", "../README"})
     void shouldRunTheProgramsOfAPage(String page) throws IOException {
         pay(0, 1);
         var blocks = Pattern.compile("(?s)```(python|js)\\n(.*?)```")
@@ -227,18 +220,29 @@ class PackagedClientsIT {
                 .toList();
 
         assertThat(blocks).isNotEmpty().allSatisfy(block -> {
-            boolean isPython = "python".equals(block.group(1));
-            Path file = Files.writeString(folder.resolve(isPython ? "page.py" : "page.js"), block.group(2));
-            String output = shell("timeout -s INT 5 " + (isPython ? "venv/bin/python -u " : "node ") + file)
-                    .with("REPLICATEDLOG_URL", urls)
-                    .with("REPLICATEDLOG_CACERT", cluster.stores.directory() + "/authority.pem")
-                    .with("REPLICATEDLOG_TOKEN", cluster.tokens.named("reader", "log-admin"))
-                    .output(page.matches("develop/consumers|.*README") ? 124 : 0);
+            Path file = Files.writeString(
+                    folder.resolve("python".equals(block.group(1)) ? "page.py" : "page.js"), block.group(2));
+            String output = runBriefly(file, page.matches("develop/consumers|.*README") ? 124 : 0);
             assertThat(output).doesNotContain("Error");
             if (page.endsWith("README")) {
                 assertThat(output).contains("order-17 {'type': 'paid', 'cents': 1200}");
             }
         });
+    }
+
+    @Test
+    void shouldShowItsOwnWriteInTheViewOfTheExample() {
+        assertThat(runBriefly(Path.of("examples/cache/view.py").toAbsolutePath(), 0))
+                .matches("[1-9]\\d*\n");
+    }
+
+    private String runBriefly(Path program, int status) {
+        return shell("timeout -s INT 5 " + (program.toString().endsWith(".py") ? "venv/bin/python -u " : "node ")
+                        + program)
+                .with("REPLICATEDLOG_URL", urls)
+                .with("REPLICATEDLOG_CACERT", cluster.stores.directory() + "/authority.pem")
+                .with("REPLICATEDLOG_TOKEN", cluster.tokens.named("reader", "log-admin"))
+                .output(status);
     }
 
     @Test

@@ -640,8 +640,7 @@ class ConsoleTasksIT {
 
     @Test
     void shouldFollowATenantAsTheManualShows() throws IOException {
-        String follow =
-                Files.readString(Path.of("docs/develop/tenants.md")).replaceAll("(?s).*```js\n(.*?)```.*", "$1");
+        String follow = Files.readString(Path.of("examples/follow.js"));
         append("shop", "acme:order-1", "first");
         page.open(secondary.url());
 

@@ -21,7 +21,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -62,23 +61,21 @@ class DocumentsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "reference/http-api, 13",
+        "reference/http-api, 12",
         "compliance/archives, 2",
         "compliance/audit-trail, 5",
         "operate/backup, 2",
         "operate/rules, 1",
-        "develop/ingest, 4",
+        "develop/ingest, 3",
         "concepts/overview, 1",
-        "develop/consumers, 3",
-        "develop/event-sourcing, 5",
+        "develop/consumers, 2",
+        "develop/event-sourcing, 3",
         "develop/search-and-export, 4",
         "concepts/guarantees, 1",
         "operate/monitoring, 1",
-        "operate/membership, 1",
         "compliance/gdpr-erasure, 3",
         "develop/http-consumers, 1",
-        "develop/postgresql, 5",
-        "operate/upgrade, 1"
+        "develop/postgresql, 5"
     })
     void shouldGiveTheDocumentedOutput(String page, int count) throws Exception {
         List<String> urls = cluster.nodes().stream().map(LibertyNode::url).toList();
@@ -118,18 +115,8 @@ class DocumentsIT {
 
     @Test
     void shouldRunTheFirstProgramOfTheJavaClient() throws Exception {
-        assertThat(run("Hello")).isEqualTo("[Paid[cents=1200], Shipped[]]\n");
-    }
-
-    /** Event sourcing with optimistic locking. */
-    @Test
-    void shouldShipAnOrderOnce() throws Exception {
-        assertThat(run("Ship", "17")).contains("not paid");
-        cluster.primary().client().post("/api/v1/streams/order-17", "{\"messages\":[\"placed\",\"paid\"]}");
-
-        assertThat(run("Ship", "17").strip()).isEqualTo("shipped");
-        assertThat(run("Ship", "17")).contains("shipped already");
-        assertThat(cluster.primary().client().messages("order-17")).containsExactly("placed", "paid", "shipped");
+        assertThat(program("docs/develop/java-client.md", "Hello").output())
+                .isEqualTo("[Paid[cents=1200], Shipped[]]\n");
     }
 
     @Test
@@ -175,12 +162,8 @@ class DocumentsIT {
                         .containsExactly(lines));
     }
 
-    private String run(String program, String... arguments) throws Exception {
-        return program("docs/develop/java-client.md", program, arguments).output();
-    }
-
     /** A Java program of a page, which uses the nodes of this cluster. */
-    private Program program(String page, String program, String... arguments) throws Exception {
+    private Program program(String page, String program) throws Exception {
         String source = JAVA.matcher(Files.readString(Path.of(page)))
                 .results()
                 .map(code -> code.group(1))
@@ -195,11 +178,8 @@ class DocumentsIT {
                 jarOf(JsonFactory.class),
                 jarOf(JsonProperty.class),
                 jarOf(JsonProviderImpl.class));
-        List<String> command = new ArrayList<>(List.of(arguments));
-        command.add(
-                0,
-                Files.writeString(elsewhere.resolve(program + ".java"), source).toString());
-        return Program.java(classPath, command.toArray(String[]::new))
+        Path file = Files.writeString(elsewhere.resolve(program + ".java"), source);
+        return Program.java(classPath, file.toString())
                 .with("REPLICATEDLOG_URL", cluster.secondary(1).url());
     }
 

@@ -42,6 +42,35 @@ class OnlyTheJarIT {
     private static final Path UNIT = Path.of("systemd/replicated-log.service");
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
+    private static final Recipe REPLACE_A_NODE = new Recipe("""
+            replicated-log members add "$NEW"
+            replicated-log promote "$NEW"
+            replicated-log members remove "$OLD"
+            replicated-log trim 1 --yes
+            replicated-log status
+            """, """
+            … is a member
+            … is the primary
+            … is removed
+            Deleted 1 entry. The log starts at offset 1
+            No known backup has these entries
+            NODE … ROLE … HEALTH … END  LAG  VERSION … PROBLEM
+            … primary … healthy …
+            … secondary …
+            … secondary …
+            Log bb82a940-39fa-41a9-84c4-da1d36aaad42, epoch 1798829863630116: start 1, committed 2
+            """);
+
+    private static final Recipe BACK_UP_AND_RESTORE = new Recipe("""
+            replicated-log backup log.backup
+            replicated-log check log.backup
+            replicated-log backup - 2>/dev/null | replicated-log restore - restored
+            """, """
+            log.backup holds the entries from offset 1 to before 2 of log bb82a940-39fa-41a9-84c4-da1d36aaad42
+            log.backup holds the entries from offset 1 to before 2 of log bb82a940-39fa-41a9-84c4-da1d36aaad42
+            restored now has the entries from offset 1 to before 2 of log bb82a940-39fa-41a9-84c4-da1d36aaad42
+            """);
+
     private static final String ISSUE_TOKEN = """
             openssl genpkey -algorithm RSA -out key.pem 2>/dev/null && openssl pkey -in key.pem -pubout -out public.pem
             b64() { openssl base64 -A | tr '+/' '-_' | tr -d '='; }
@@ -73,7 +102,7 @@ class OnlyTheJarIT {
         install();
         protect();
         List<Recipe> manual = Recipe.of(MANUAL);
-        assertThat(manual).hasSize(3);
+        assertThat(manual).hasSize(1);
         try (TraceCollector traces = new TraceCollector()) {
             List<Process> members = List.of(member(0, traces.environment()), member(1, Map.of()), member(2, Map.of()));
             await().atMost(PATIENCE)
@@ -81,7 +110,7 @@ class OnlyTheJarIT {
                     .until(() -> isStarted(0) && isStarted(1) && isStarted(2));
             Process coming = member(3, Map.of("REPLICATEDLOG_NODES", url(0) + "," + url(1) + "," + url(3)));
 
-            cook(manual.get(0));
+            cook(manual.getFirst());
             audit();
             cook(new Recipe(
                     "REPLICATEDLOG_TOKEN_FILE= replicated-log status || echo $?", "replicated-log: …token…\n1"));
@@ -95,9 +124,9 @@ class OnlyTheJarIT {
 
             awaitStart(3, coming);
             environment.putAll(Map.of("NEW", url(3), "OLD", url(2)));
-            cook(manual.get(1));
+            cook(REPLACE_A_NODE);
             kill(members.get(2));
-            cook(manual.get(2));
+            cook(BACK_UP_AND_RESTORE);
             assertThat(output(0)).contains("The files of the server are in " + folder.resolve("tmp/replicated-log-"));
 
             consume();

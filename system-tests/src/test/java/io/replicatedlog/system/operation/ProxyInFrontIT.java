@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The block for nginx of {@code docs/operate/security.md}, in front of a node of {@code init}, with Debian's nginx and the newest one. */
+/** {@code examples/nginx.conf} in front of a node of {@code init}, with Debian's nginx and the newest one. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Alone
 @OutsidePrograms
@@ -189,8 +189,7 @@ class ProxyInFrontIT {
     private Program nginx(String program, int upstreamPort) throws IOException {
         Matcher block =
                 Pattern.compile("```nginx\n([^`]+)```").matcher(Files.readString(Path.of("docs/operate/security.md")));
-        assertThat(block.find()).isTrue();
-        String onLoopback = block.group(1)
+        String onLoopback = Files.readString(Path.of("examples/nginx.conf"))
                 .replace("listen 443", "listen 127.0.0.1:" + proxyPort)
                 .replace("n1:8443", "127.0.0.1:" + LibertyCluster.freePort())
                 .replace("n2:8443", "127.0.0.1:" + upstreamPort)

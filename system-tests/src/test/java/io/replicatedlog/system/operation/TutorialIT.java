@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialIT {
 
     private static final int PORT = 18_920;
-    private static final int STEPS = 22;
+    private static final int STEPS = 19;
     private static final Pattern SESSION = Pattern.compile("```console\n(.*?)```", Pattern.DOTALL);
 
     /** The working directory, in place of the checkout. */

@@ -27,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,7 +46,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @OutsidePrograms
 class ProducersIT {
 
-    private static final Pattern BLOCK = Pattern.compile("```(\\w+)\n(.*?)```", Pattern.DOTALL);
     private static final Duration SOON = Duration.ofSeconds(120);
     private static final String GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0";
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
@@ -117,7 +115,7 @@ class ProducersIT {
     @Test
     void shouldStoreWhatLog4jLogs() throws IOException {
         Path project = Program.copy("log4j", folder);
-        Path configuration = Files.writeString(folder.resolve("log4j2.xml"), configuration("<Configuration"));
+        Path configuration = Files.writeString(folder.resolve("log4j2.xml"), example("log4j2.xml"));
 
         String printed = java(Program.build(project), "Till", token)
                 .with("LOG4J_CONFIGURATION_FILE", configuration.toString())
@@ -133,7 +131,7 @@ class ProducersIT {
     @Test
     void shouldStoreWhatAlertmanagerReports() throws IOException {
         assumeTrue(Command.succeeds("prometheus-alertmanager", "--version"), "Alertmanager is not installed");
-        Files.writeString(folder.resolve("alertmanager.yml"), configuration("webhook_configs"));
+        Files.writeString(folder.resolve("alertmanager.yml"), example("alertmanager.yaml"));
         String address = "127.0.0.1:" + LibertyCluster.freePort();
         try (Program alertmanager = new Program(
                         "prometheus-alertmanager",
@@ -162,7 +160,7 @@ class ProducersIT {
     @Test
     void shouldServeTheCloudEventsSdkAndAGeneratedTypeScriptClient() throws IOException {
         Path project = nodeProject();
-        Files.writeString(project.resolve("send.js"), configuration("from 'cloudevents'"));
+        Files.writeString(project.resolve("send.js"), example("cloudevents.js"));
 
         node(project, "send.js", token);
         node(project, "send.js", token);
@@ -217,9 +215,10 @@ class ProducersIT {
     @Test
     void shouldStoreTheRecordsOfOpenTelemetryInBothEncodings() throws IOException {
         Program sdk = new Program("node", "opentelemetry.js").in(nodeProject());
-        configuration("OTEL_LOGS_EXPORTER")
+        forThisCluster(Path.of("docs/develop/ingest.md"))
                 .replace("THE-TOKEN", token)
                 .lines()
+                .filter(line -> line.startsWith("OTEL_"))
                 .map(line -> line.split("=", 2))
                 .forEach(variable -> sdk.with(variable[0], variable[1]));
 
@@ -295,7 +294,7 @@ class ProducersIT {
                 folder.resolve("syslog-ng.conf"),
                 "@version: current\n@include \"scl.conf\"\nsource s_src { file(\"" + folder.resolve("app.log")
                         + "\" flags(no-parse)); };\n"
-                        + configuration("destination d_log").replace("THE-TOKEN", token));
+                        + example("syslog-ng.conf").replace("THE-TOKEN", token));
         long start = secondary().end();
         try (Program syslog = new Program(
                         "/usr/sbin/syslog-ng",
@@ -326,14 +325,13 @@ class ProducersIT {
         }
     }
 
-    /** The block of the manual that has this text, for this cluster. The first node of the manual is a secondary. */
-    private static String configuration(String text) throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("docs/develop/ingest.md")))
-                .results()
-                .map(block -> block.group(2))
-                .filter(block -> block.contains(text))
-                .findFirst()
-                .orElseThrow()
+    private static String example(String name) throws IOException {
+        return forThisCluster(Path.of("examples/shippers", name));
+    }
+
+    /** The first node of the manual is a secondary. */
+    private static String forThisCluster(Path file) throws IOException {
+        return Files.readString(file)
                 .replace("https://n1:8443", secureUrl())
                 .replace("https://n2:8443", SECURE_URLS.get(cluster.secondary(2)))
                 .replace("https://n3:8443", SECURE_URLS.get(cluster.primary()))

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An entry of the stream {@code consumer:NAME}, in the format of {@code docs/develop/http-consumers.md}. {@code clients/positions.txt} has
+ * An entry of the stream {@code consumer:NAME}, in the format of {@code docs/internals/positions.md}. {@code clients/positions.txt} has
  * valid and invalid ones.
  *
  * @param streams what the consumer reads; empty if the consumer is deleted

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Shows a mirror among the consumers, with a position in the format of {@code docs/develop/http-consumers.md}. The mirror never continues from that
+ * Shows a mirror among the consumers, with a position in the format of {@code docs/internals/positions.md}. The mirror never continues from that
  * position, so a failed report stops nothing. Thread-safe: guarded by its own monitor.
  */
 final class Report {
