@@ -3115,13 +3115,13 @@ components:
           description: The waiting changes that this request has ended
         deletes:
           type: object
-          description: What would be due for deletion if the change applied now; absent for a new protection
+          description: What will be due for deletion, of the present entries, when this and all waiting changes apply; absent for a new protection
           required: [expired, trimmed, complete]
           properties:
             expired:
               type: integer
               format: int64
-              description: The messages of its streams that have reached their expiry
+              description: The messages of its streams that will have reached their expiry
             trimmed:
               type: integer
               format: int64

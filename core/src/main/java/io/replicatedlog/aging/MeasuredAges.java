@@ -64,6 +64,11 @@ public final class MeasuredAges {
         return now().olderThan(ageMs);
     }
 
+    /** Every present entry below the result will have reached this age after so much more time. It may be beyond the end. */
+    public long olderThan(long ageMs, long laterMs) {
+        return ageMs < laterMs ? Long.MAX_VALUE : olderThan(ageMs - laterMs);
+    }
+
     /** The age that an entry has reached; 0 if it is unknown. */
     public long ageMs(long offset) {
         return now().ageMs(offset);

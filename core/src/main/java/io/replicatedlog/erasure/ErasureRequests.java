@@ -296,15 +296,16 @@ public final class ErasureRequests {
     }
 
     /**
-     * Counts the messages of some streams that would expire now under other rules.
+     * Counts the messages of some streams that would expire under other rules.
      *
+     * @param laterMs the time until these rules apply
      * @param limitMs the longest time of the count
      */
-    public Preview previewExpiry(StreamRules next, List<StreamPattern> streams, long limitMs) {
+    public Preview previewExpiry(StreamRules next, List<StreamPattern> streams, long laterMs, long limitMs) {
         Selections.Count count = selections.count(
                 next.expire().isEmpty() ? List.of() : streams,
                 stream -> next.ruleOf(stream)
-                        .map(rule -> ages.olderThan(rule.age().ms()))
+                        .map(rule -> ages.olderThan(rule.age().ms(), laterMs))
                         .orElse(0L),
                 clock,
                 limitMs);

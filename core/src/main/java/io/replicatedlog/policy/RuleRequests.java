@@ -58,7 +58,13 @@ public final class RuleRequests {
      * @param cancelled the waiting changes that it ends
      * @param next the rules once it has taken effect
      */
-    public record Result(Outcome outcome, OptionalLong offset, List<Long> cancelled, Policy next) {}
+    public record Result(Outcome outcome, OptionalLong offset, List<Long> cancelled, Policy next) {
+
+        /** The rules once the other waiting changes have taken effect too. */
+        public Policy last() {
+            return afterWaits(next);
+        }
+    }
 
     /** @param entry empty if the log has all that is wanted */
     private record Plan(Result result, Optional<RulesEntry> entry) {}

@@ -108,9 +108,13 @@ public final class Retention {
         }
     }
 
-    /** The number of entries that retention would delete now under other rules. May wait for the disk. */
-    public long preview(Policy policy) {
-        return Math.max(0, guards.allowed(policy, wanted(policy)) - log.start());
+    /**
+     * The number of the present entries that retention would delete under other rules. May wait for the disk.
+     *
+     * @param laterMs the time until these rules apply
+     */
+    public long preview(Policy policy, long laterMs) {
+        return Math.max(0, guards.allowed(policy, wanted(policy, laterMs), laterMs) - log.start());
     }
 
     private CompletionStage<Void> trim() {
@@ -132,18 +136,18 @@ public final class Retention {
                         disk);
     }
 
-    private long wanted(Policy policy) {
+    private long wanted(Policy policy, long laterMs) {
         Limits limits = Limits.of(policy);
         long excess = limits.bytes().isPresent()
                 ? endOfExcess(log.sizeInBytes() - limits.bytes().getAsLong())
                 : 0;
         long expired =
-                limits.ms().isPresent() ? guards.ages().olderThan(limits.ms().getAsLong()) : 0;
+                limits.ms().isPresent() ? guards.ages().olderThan(limits.ms().getAsLong(), laterMs) : 0;
         return Math.max(excess, Math.min(expired, primary.committed()));
     }
 
     private long allowed(Policy policy) {
-        long wanted = wanted(policy);
+        long wanted = wanted(policy, 0);
         long old = guards.oldEnough(policy, wanted);
         Optional<TrimGuards.Held> held = guards.firstHeld(policy, old);
         boolean isKept =

@@ -19,14 +19,18 @@ public record TrimGuards(Log log, NamedStreams streams, MeasuredAges ages) {
     record Held(String streams, long offset) {}
 
     /** The highest start of the log that is allowed, up to the wanted one. */
-    long allowed(Policy policy, long wanted) {
-        long old = oldEnough(policy, wanted);
+    long allowed(Policy policy, long wanted, long laterMs) {
+        long old = oldEnough(policy, wanted, laterMs);
         return firstHeld(policy, old).map(Held::offset).orElse(old);
     }
 
     long oldEnough(Policy policy, long wanted) {
+        return oldEnough(policy, wanted, 0);
+    }
+
+    private long oldEnough(Policy policy, long wanted, long laterMs) {
         return policy.keep()
-                .map(keep -> Math.min(wanted, Math.max(log.start(), ages.olderThan(keep.amount()))))
+                .map(keep -> Math.min(wanted, Math.max(log.start(), ages.olderThan(keep.amount(), laterMs))))
                 .orElse(wanted);
     }
 

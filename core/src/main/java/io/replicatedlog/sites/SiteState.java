@@ -113,7 +113,7 @@ public record SiteState(Role role, OptionalLong lagMs, Optional<String> problem,
         SiteReport behind = ownReport.isMember() ? report : ownReport;
         return Optional.of(behind.sender() + " has the old log "
                         + behind.copy().orElseThrow().logId() + ", which the active site has left at offset "
-                        + fork.getAsLong() + ". Run site rejoin there")
+                        + fork.getAsLong() + ". Run site rejoin " + behind.sender())
                 .filter(_ -> ownReport.isMember() != report.isMember());
     }
 }

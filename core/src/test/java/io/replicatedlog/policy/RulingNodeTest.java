@@ -422,13 +422,34 @@ class RulingNodeTest extends LoneNode {
         trim(held);
         RuleRequests.Result lift = rule("remove hold t:acme:*");
         assertThat(node.erasures()
-                        .previewExpiry(lift.next().streams(), List.of(StreamPattern.of("t:acme:*")), 1_000)
+                        .previewExpiry(lift.next().streams(), List.of(StreamPattern.of("t:acme:*")), 0, 1_000)
                         .messages())
                 .isEqualTo(1);
 
         time.advance(WAIT_MS + LATE_MS);
         assertThat(node.streams().named("t:acme:1").page(held, 9, 999).entries())
                 .isEmpty();
+    }
+
+    @Test
+    void shouldPreviewWhatIsDueOnceAChangeApplies() {
+        start();
+        append("session-1", "old");
+        time.advance(30_000);
+        append("session-2", "young");
+        Policy expiry =
+                node.ruleRequests().preview(wanted("add expire session-* 60s")).next();
+        Policy retention =
+                node.ruleRequests().preview(wanted("add retention 60s")).next();
+        List<StreamPattern> sessions = List.of(StreamPattern.of("session-*"));
+
+        assertThat(List.of(0, 45_000, 90_000))
+                .map(laterMs -> List.of(
+                        node.erasures()
+                                .previewExpiry(expiry.streams(), sessions, laterMs, 1_000)
+                                .messages(),
+                        node.retention().preview(retention, laterMs)))
+                .containsExactly(List.of(0L, 0L), List.of(1L, 1L), List.of(2L, 2L));
     }
 
     @Test

@@ -43,7 +43,7 @@ public final class RulesDocuments {
             List<Long> cancelled,
             DeletionsDocument deletes) {}
 
-    /** What would be due for deletion if the change took effect now. */
+    /** What will be due for deletion, of the present entries, when this and all waiting changes apply. */
     @JsonbPropertyOrder({"expired", "trimmed", "complete"})
     public record DeletionsDocument(long expired, long trimmed, boolean complete) {}
 }

@@ -123,20 +123,34 @@ final class RulesRequest {
                     .thenApply(all -> new ChangeDocument("cancelled", List.of(), null, null, all, null));
         }
         Wanted wanted = new Wanted(actions.contains(REMOVE), rules, reason);
-        if (!isDryRun && !wanted.isRemoval() && !rules.getFirst().kind().deletes()) {
-            // A protection must not wait for a count.
-            return node.ruleRequests().change(wanted, author).thenApply(result -> document(node, result, null));
-        }
-        Result preview = node.ruleRequests().preview(wanted);
-        DeletionsDocument deletes = deletions(node, preview.next());
+        DeletionsDocument deletes = deletions(node, wanted);
         return (isDryRun
-                        ? CompletableFuture.completedStage(preview)
+                        ? CompletableFuture.completedStage(node.ruleRequests().preview(wanted))
                         : node.ruleRequests().change(wanted, author))
                 .thenApply(result -> document(node, result, deletes));
     }
 
-    /** An index that is being built must not prevent a change. */
-    private DeletionsDocument deletions(ReplicatedLogNode node, Policy next) {
+    private static long remainingMs(ReplicatedLogNode node, Result result) {
+        return result.outcome() == Outcome.WAITING
+                ? node.ruleUpkeep().remainingMs(result.offset().orElse(Long.MAX_VALUE))
+                : 0;
+    }
+
+    /**
+     * An index that is being built must not prevent a change.
+     *
+     * @return {@code null} for a new protection, which must not wait for a count
+     */
+    private DeletionsDocument deletions(ReplicatedLogNode node, Wanted wanted) {
+        if (!wanted.isRemoval() && !rules.getFirst().kind().deletes()) {
+            return null;
+        }
+        Result preview = node.ruleRequests().preview(wanted);
+        // Two changes can delete together what neither deletes alone, such as an expiry and the end of a hold.
+        Policy next = preview.last();
+        long laterMs = preview.next().book().waiting().stream()
+                .mapToLong(other -> node.ruleUpkeep().remainingMs(other.offset()))
+                .reduce(remainingMs(node, preview), Math::max);
         try {
             Preview expired = node.erasures()
                     .previewExpiry(
@@ -145,11 +159,14 @@ final class RulesRequest {
                                     .filter(rule -> rule.kind().hasStreams())
                                     .map(Rule::streams)
                                     .toList(),
+                            laterMs,
                             COUNT_MS);
             boolean concernsTrims = rules.getFirst().kind() != Rule.Kind.EXPIRE
                     && rules.getFirst().kind() != Rule.Kind.REVOKE;
             return new DeletionsDocument(
-                    expired.messages(), concernsTrims ? node.retention().preview(next) : 0, expired.isComplete());
+                    expired.messages(),
+                    concernsTrims ? node.retention().preview(next, laterMs) : 0,
+                    expired.isComplete());
         } catch (ReplicatedLogException _) {
             return new DeletionsDocument(0, 0, false);
         }
@@ -161,10 +178,7 @@ final class RulesRequest {
                 result.outcome().name().toLowerCase(Locale.ROOT),
                 rules.stream().map(Rule::toString).toList(),
                 offset,
-                result.outcome() == Outcome.WAITING
-                        ? Math.ceilDiv(
-                                node.ruleUpkeep().remainingMs(result.offset().orElse(Long.MAX_VALUE)), 1_000)
-                        : null,
+                result.outcome() == Outcome.WAITING ? Math.ceilDiv(remainingMs(node, result), 1_000) : null,
                 result.cancelled(),
                 deletes);
     }

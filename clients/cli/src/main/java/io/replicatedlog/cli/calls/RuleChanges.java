@@ -70,7 +70,7 @@ public final class RuleChanges {
                     ? List.of()
                     : List.of("The primary could not count what the change makes due for deletion");
         }
-        return List.of("With this change, " + (isComplete ? "" : "at least ")
+        return List.of("When this and all waiting changes apply, " + (isComplete ? "" : "at least ")
                 + (expired == 0 ? "" : Words.count(expired, "message is", "messages are") + " due to expire")
                 + (expired == 0 || trimmed == 0 ? "" : ", and ")
                 + (trimmed == 0 ? "" : Words.count(trimmed, "entry is", "entries are") + " due to be trimmed"));
