@@ -13,6 +13,7 @@ import { $, entitle, field, host, say, time } from './page.js';
 import { Rights } from './rights.js';
 import { focusFirstRow } from './row-keys.js';
 import { RulesView } from './rules-view.js';
+import { isPassive } from './sites.js';
 import { drawHealth, drawLost, drawTrouble } from './state.js';
 
 const QUIET_MS = 1000;
@@ -74,7 +75,7 @@ function take(now) {
   lastContact = new Date();
   rights = new Rights(now.caller?.roles);
   $('token-form').hidden = true;
-  if (before === null) route();
+  if (before === null || isPassive(before) !== isPassive(now)) route();
   show();
   askPrimary(); // does not wait: the primary may hang
   if (now.primary && !now.readOnlyReason) consumers.refresh(rights);
@@ -128,7 +129,7 @@ function route() {
   }
   say($('skip-to-view'), view === 'entries' ? 'Skip to the entries' : 'Skip to the view');
   for (const part of ['health', 'caller']) $(part).hidden ||= cluster === null;
-  appended.offer(cluster !== null && rights.maySome('writer'), parameters.stream);
+  appended.offer(cluster !== null && !isPassive(cluster) && rights.maySome('writer'), parameters.stream);
 }
 
 $('token-form').addEventListener('submit', (event) => {

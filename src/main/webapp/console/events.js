@@ -15,12 +15,14 @@ const MAX_OUTAGES = 20;
  * A node knows when it became the primary itself. Of another primary, it knows only when it heard of that one.
  * @param {string} self
  * @param {{ at: string, epoch: number, primary?: string }[]} leadership the newest first
+ * @param {boolean} isElsewhere the primary belongs at another site now
  */
-function primaries(self, leadership) {
+function primaries(self, leadership, isElsewhere) {
   const changes = leadership.filter(({ at, primary }, i) => primary || i === 0 || Date.parse(leadership[i - 1].at) - Date.parse(at) >= OUTAGE_MS)
     .filter(({ primary }, i, all) => primary === self || primary !== all[i + 1]?.primary);
   return changes.map(({ at, epoch, primary }, i) => {
     const before = changes.slice(i + 1).find((change) => change.primary)?.primary;
+    if (!primary && isElsewhere && i === 0) return { at, isCalm: true, text: 'The last primary at this site ended; it is now the standby' };
     if (!primary) return { at, text: `No primary known${before ? ` after ${host(before)}` : ''}` };
     const instead = before && before !== primary ? ` instead of ${host(before)}` : '';
     return { at, epoch, text: `${primary === self ? `${host(primary)} became the primary` : `This node began to follow ${host(primary)}`}${instead}` };
@@ -28,12 +30,13 @@ function primaries(self, leadership) {
 }
 
 /** The newest change comes first. A primary has the shade of its epoch in the picture. */
-export function drawEvents(place, { url: self, leadership, membership }, { secondaries = [] }, runs) {
+export function drawEvents(place, cluster, { secondaries = [] }, runs) {
+  const { url: self, leadership, membership } = cluster;
   for (const { url, unhealthySince: at } of secondaries.filter(({ unhealthySince }) => unhealthySince)) outages.set(`${url} ${at}`, { url, at });
   for (const old of [...outages.keys()].slice(0, -MAX_OUTAGES)) outages.delete(old);
   const events = [
-    ...primaries(self, leadership).map(({ at, epoch, text }) => ({
-      at, text, title: epoch ? `epoch ${epoch}` : '', className: epoch ? runs.find((run) => run.epoch === epoch)?.shade ?? '' : 'bad',
+    ...primaries(self, leadership, cluster.site?.role === 'STANDBY').map(({ at, epoch, text, isCalm }) => ({
+      at, text, title: epoch ? `epoch ${epoch}` : '', className: epoch ? runs.find((run) => run.epoch === epoch)?.shade ?? '' : isCalm ? '' : 'bad',
     })),
     ...membership.map(({ at, url, state }) => ({ at, text: `${host(url)} ${BECAME[state]}`, title: '', className: '' })),
     ...[...outages.values()].map(({ url, at }) => ({ at, text: `${host(url)} stopped answering`, title: '', className: 'bad' })),

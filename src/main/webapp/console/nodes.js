@@ -19,6 +19,7 @@ export function nodesOf(cluster, told = null) {
     const missing = node.url === told?.url ? missingGuards(told, cluster) : [];
     const warnings = ((told ?? cluster).slowNodes ?? []).filter(({ url }) => url === node.url).map(slowness);
     if (missing.length > 0) warnings.push(`lacks guards of this node: ${missing.join(', ')}`);
+    if (storage?.keptFiles?.some((name) => name.startsWith('forked-'))) warnings.push('read the entries that a takeover has lost there, then delete the file');
     if (warnings.length === 0) return { ...node, says };
     return { ...node, state: node.state === 'bad' ? 'bad' : 'warn', says: [says, ...warnings].join('; ') };
   });

@@ -132,7 +132,7 @@ function drawTraffic(recent, mayReadAll, isTrimmed) {
  * @param {Recent[]} recent
  * @param {import('./rules.js').Rules} rules
  */
-function kindRow(kind, recent, { protect = [], expire = [], rules: { holds = [] } = {} }) {
+function kindRow(kind, recent, { protect = [], expire = [], rules: { holds = [], omitted = 0 } = {} }) {
   const own = recent.filter(({ stream }) => covers(kind, stream));
   const applies = (/** @type {string} */ streams) => covers(streams, kind) || covers(kind, streams);
   const scope = (/** @type {string} */ streams) => (covers(streams, kind) ? '' : `${streams} `);
@@ -140,6 +140,7 @@ function kindRow(kind, recent, { protect = [], expire = [], rules: { holds = [] 
     ...holds.filter(applies).map((streams) => `${scope(streams)}on hold`),
     ...protect.filter(applies).map((streams) => `${scope(streams)}protected`),
     ...expire.map((rule) => rule.split('=')).filter(([streams]) => applies(streams)).map(([streams, age]) => `${streams} expires after ${age}`),
+    ...omitted > 0 ? ['perhaps more: see Rules'] : [],
   ];
   const writers = [...new Set(own.map(({ by }) => by).filter(Boolean))].slice(0, MAX_WRITERS).join(', ');
   const cells = { Rules: rules.join(', '), 'Recent entries': number.format(own.length), Writers: writers, Newest: own.length > 0 ? time(own[0].timestamp) : '' };

@@ -47,11 +47,14 @@ export function say(place, text) {
   if (place.textContent !== shown) place.textContent = shown;
 }
 
-/** Shows one child for each item. Reuses the children, so that they keep the focus. */
+/** Shows one child for each item. Reuses the children, so that they keep the focus, but a button loses it if it gets another item. */
 export function list(place, items, make, fill) {
+  const pressable = place.querySelector('button:focus');
+  const target = pressable?.value;
   while (place.children.length > items.length) place.lastChild.remove();
   while (place.children.length < items.length) place.append(make());
   items.forEach((item, i) => fill(place.children[i], item));
+  if (pressable?.value !== target) pressable.blur();
 }
 
 /** An empty row of a table, with a heading. On a phone, each cell shows its label. */

@@ -1,6 +1,6 @@
 // The view "Rules": the rules and holds of the log, and the changes that wait. The node decides; this view only asks.
 
-import { json, post } from './api.js';
+import { json, post, Refused } from './api.js';
 import { $, element, field, labelledRow, list, number, say, time } from './page.js';
 import { ask, showFailedPreview } from './question.js';
 import { deletions, effectOf, outcomeOf, when } from './rule-changes.js';
@@ -23,6 +23,9 @@ const PATH = 'api/v1/rules';
 const PERIOD_MS = 3000;
 const MAX_ROWS = 200;
 
+/** Each preview costs the primary a count, so they are renewed only so often, or if the rules change. */
+const PREVIEW_PERIOD_MS = 60_000;
+
 /** The rules that the line of one change names. */
 const MAX_NAMED = 5;
 
@@ -37,8 +40,11 @@ export class RulesView {
   /** @type {{ rules: Rule[], waiting: Waiting[], rulesFiltered?: boolean }} */
   #known = { rules: [], waiting: [] };
 
-  /** @type {Map<number, string>} by the offset of a waiting change. Each costs the primary a count, so a visit asks once */
+  /** @type {Map<number, string>} by the offset of a waiting change */
   #previews = new Map();
+
+  /** The rules and the period that the previews are from. */
+  #previewed = '';
 
   constructor() {
     field('rule-kind').append(...Object.keys(EXAMPLES).map((kind) => new Option(kind)));
@@ -68,7 +74,7 @@ export class RulesView {
       const preview = await post(PATH, { ...body, dryRun: true });
       if (visit !== this.#visits) return;
       const what = `${action === 'add' ? 'Add' : 'Remove'} ${preview.rules[0]}`;
-      ask({ what, effect: effectOf(preview), run: () => this.#send(body), follow: (tell, result) => tell(...outcomeOf(result)) }, $('rules-changed'));
+      ask({ what, effect: effectOf(preview, action), run: () => this.#send(body), follow: (tell, result) => tell(...outcomeOf(result)) }, $('rules-changed'));
     } catch (failure) {
       showFailedPreview(failure, $('rules-changed'));
     }
@@ -85,8 +91,8 @@ export class RulesView {
   /** @param {object} body */
   async #send(body) {
     const result = await post(PATH, body);
-    for (const name of ['rule-terms', 'rule-reason']) field(name).value = '';
-    this.#previews.clear();
+    if ('add' in body) field('rule-terms').value = '';
+    field('rule-reason').value = '';
     this.#refresh(this.#visits);
     return result;
   }
@@ -98,8 +104,8 @@ export class RulesView {
   async show(_parameters, rights) {
     const visit = ++this.#visits;
     this.#mayChange = rights.has('log-admin');
-    this.#previews.clear();
-    $('change-rules').hidden = !this.#mayChange;
+    this.#previewed = '';
+    $('change-rules').hidden = true;
     $('listed-rules').hidden = true;
     say($('rules-changed'), '');
     say($('rules-state'), 'Loading …');
@@ -119,21 +125,28 @@ export class RulesView {
       const known = await json(PATH);
       if (visit !== this.#visits) return;
       this.#known = known;
+      const state = JSON.stringify([known.rules, known.waiting.map(({ offset }) => offset), Math.floor(Date.now() / PREVIEW_PERIOD_MS)]);
+      if (state !== this.#previewed) this.#previews = new Map();
+      this.#previewed = state;
       this.#draw();
       await this.#preview(visit);
     } catch (error) {
-      if (visit === this.#visits) say($('rules-state'), `Not up to date: ${error.message}`);
+      if (visit !== this.#visits) return;
+      const isElsewhere = error instanceof Refused && error.type.endsWith(':standby');
+      if (isElsewhere) for (const part of ['listed-rules', 'change-rules']) $(part).hidden = true;
+      say($('rules-state'), isElsewhere ? 'The rules are at the active site.' : `Not up to date: ${error.message}`);
     }
   }
 
   /** @param {number} visit */
   async #preview(visit) {
+    const previews = this.#previews;
     for (const { offset, action, rules } of this.#mayChange ? this.#known.waiting.slice(0, MAX_ROWS) : []) {
       if (visit !== this.#visits) return;
-      if (this.#previews.has(offset)) continue;
+      if (previews.has(offset)) continue;
       const preview = await post(PATH, { [action]: rules, dryRun: true })
         .then(({ deletes }) => deletions(deletes), (error) => `No preview: ${error.message}`);
-      this.#previews.set(offset, preview);
+      previews.set(offset, preview);
       if (visit === this.#visits) this.#draw();
     }
   }
@@ -141,15 +154,17 @@ export class RulesView {
   #draw() {
     const { rules, waiting, rulesFiltered } = this.#known;
     const wanted = field('rule-search').value.trim();
-    const found = rules.filter(({ rule }) => rule.includes(wanted));
+    const found = rules.filter(({ rule, reason = '' }) => isSought(`${rule} ${reason}`));
     $('listed-rules').hidden = false;
+    $('change-rules').hidden = !this.#mayChange;
     $('waiting-title').hidden = waiting.length === 0;
     list($('waiting'), waiting.slice(0, MAX_ROWS), emptyChange, (place, change) => this.#fillChange(place, change));
+    $('rules-title').hidden = waiting.length === 0;
     $('rules-table').hidden = found.length === 0;
-    $('rule-search').parentElement.hidden = rules.length <= MAX_NAMED && wanted === '';
+    $('rule-search').parentElement.hidden = [rules, ...waiting.map((change) => change.rules)].every(({ length }) => length <= MAX_NAMED) && wanted === '';
     list($('rules-table').querySelector('tbody'), found.slice(0, MAX_ROWS), emptyRule, (place, rule) => this.#fillRule(place, rule));
     say($('rules-state'), [
-      found.length === 0 && (wanted ? 'No rule matches.' : 'There are no rules.'),
+      found.length === 0 && (wanted ? 'No rule in effect matches.' : 'There are no rules.'),
       found.length > MAX_ROWS && `The first ${MAX_ROWS} of ${number.format(found.length)} rules.`,
       waiting.length > MAX_ROWS && `The first ${MAX_ROWS} of ${number.format(waiting.length)} waiting changes.`,
       rulesFiltered && 'Your token sees only the rules for its streams and for the whole log.',
@@ -190,9 +205,14 @@ export class RulesView {
   }
 }
 
-/** @param {Waiting} change */
+/** @param {string} text */
+function isSought(text) {
+  return text.toLowerCase().includes(field('rule-search').value.trim().toLowerCase());
+}
+
+/** The rules that match the search come first. @param {Waiting} change */
 function named({ action, rules }) {
-  return `${action} ${rules.slice(0, MAX_NAMED).join(', ')}${rules.length > MAX_NAMED ? ` and ${number.format(rules.length - MAX_NAMED)} more` : ''}`;
+  return `${action} ${[...rules.filter(isSought), ...rules.filter((rule) => !isSought(rule))].slice(0, MAX_NAMED).join(', ')}${rules.length > MAX_NAMED ? ` and ${number.format(rules.length - MAX_NAMED)} more` : ''}`;
 }
 
 function emptyChange() {

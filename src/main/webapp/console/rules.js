@@ -10,7 +10,7 @@ import { host, number } from './page.js';
  * @property {boolean} [rulesFiltered] protect and expire list only the rules for the streams of the token
  * @property {{ bytes?: number, ms?: number }} [retention]
  * @property {string} [keep]
- * @property {{ holds?: string[] }} [rules]
+ * @property {{ holds?: string[], omitted?: number }} [rules]
  * @property {boolean} [createLog]
  */
 
@@ -20,7 +20,7 @@ import { host, number } from './page.js';
  * @param {Rules} rules
  * @returns {string}
  */
-export function describeRules({ url, protect = [], expire = [], rulesFiltered, retention = {}, keep, createLog, rules: { holds = [] } = {} }) {
+export function describeRules({ url, protect = [], expire = [], rulesFiltered, retention = {}, keep, createLog, rules: { holds = [], omitted = 0 } = {} }) {
   const limits = Object.entries(retention).map(([unit, limit]) => `${number.format(limit)} ${unit}`);
   const rules = [
     holds.length > 0 && `holds ${holds.join(', ')}`,
@@ -29,6 +29,7 @@ export function describeRules({ url, protect = [], expire = [], rulesFiltered, r
     limits.length > 0 && `retention ${limits.join(', ')}`,
     keep && `keep ${keep}`,
     createLog === false && 'no new log',
+    omitted > 0 && `${number.format(omitted)} more in the view Rules`,
   ].filter(Boolean);
   return `Rules of ${host(url)}${rulesFiltered ? ' for your streams' : ''}: ${rules.join(' · ') || 'none'}`;
 }

@@ -16,6 +16,11 @@ export function isPassive({ site }) {
   return site?.role === 'STANDBY' || site?.role === 'FENCED';
 }
 
+/** Returns whether a node of the other site answers, and takes appends for another log. @param {Site | undefined} site */
+export function hasRival(site) {
+  return site?.role === 'ACTIVE' && Boolean(site.problem) && site.other.some(({ role, problem }) => role === 'ACTIVE' && !problem);
+}
+
 /** @param {number | undefined} seconds */
 export function lag(seconds) {
   if (seconds === undefined) return 'unknown';

@@ -2,7 +2,7 @@
 
 import { Refused } from './api.js';
 import { $, element, entitle, host, list, number, say, span } from './page.js';
-import { isPassive, lag, siteTrouble } from './sites.js';
+import { hasRival, isPassive, lag, siteTrouble } from './sites.js';
 
 /** Why this node has no primary although the log may have one; null if it should have one. */
 function apart(cluster) {
@@ -11,8 +11,8 @@ function apart(cluster) {
   if (isPassive(cluster)) {
     const trouble = siteTrouble(site);
     const others = site.other.map((node) => node.url);
-    if (site.role === 'FENCED') return { state: 'bad', title: 'Fenced site', why: `It accepts no more appends${trouble && `; ${trouble}`}`, others };
-    if (trouble) return { state: 'warn', title: 'Standby site', why: `It does not follow the log: ${trouble}`, others };
+    if (site.role === 'FENCED') return { state: 'bad', title: 'Fenced site', why: `It accepts no more appends${trouble && `; ${trouble}`}. The other site:`, others };
+    if (trouble) return { state: 'warn', title: 'Standby site, not following', why: `${trouble}. If the active site is lost, run site takeover here. The other site:`, others };
     return { state: 'good', title: 'Standby site', why: `Its lag is ${lag(site.lagSeconds)}. Appends, consumers and rules need the active site:`, others };
   }
   const others = members.filter((other) => other !== url);
@@ -50,6 +50,7 @@ export function drawHealth(cluster, nodes, consumers) {
   if (place) showHealth({ state: nodes.some(({ isSelf, state }) => isSelf && state === 'bad') ? 'bad' : place.state, text: place.title });
   else if (!primary || readOnlyReason) showHealth({ state: 'bad', text: primary ? 'Read-only' : 'No primary' });
   else if (stalledSeconds) showHealth({ state: 'bad', text: 'Commits nothing' });
+  else if (hasRival(site)) showHealth({ state: 'bad', text: 'Both sites are active', title: site.problem });
   else if (ill.length > 0) showHealth({ state: 'warn', text: `${ill.map(({ url }) => host(url)).join(', ')} ${ill.length === 1 ? 'is' : 'are'} not healthy` });
   else if (siteTrouble(site)) showHealth({ state: 'warn', text: 'The standby site has a problem', title: siteTrouble(site) });
   else if (cluster.rules?.waiting.length > 0 && consumers?.state !== 'warn') showHealth({ state: 'warn', text: 'A change of the rules waits', href: '#rules' });

@@ -17,7 +17,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "site", description = "Move the log between its active site and the standby site.")
+@Command(
+        name = "site",
+        description = "Move the log between its active site and the standby site. URLS takes the place of --url.")
 final class ChangeSite {
 
     private static final String PATH = "/api/v1/site";

@@ -342,7 +342,7 @@ class ConsoleIT {
         page.tabTo("#before");
         page.press(Long.toString(end - 1), Keys.ENTER);
         page.awaitText("#confirm", "Every node deletes the entries below that offset.");
-        assertThat(page.focused().getText()).as("the harmless choice").isEqualTo("Cancel");
+        assertThat(page.focused().getText()).as("the harmless choice").isEqualTo("Go back");
         page.press(Keys.TAB, Keys.ENTER);
         page.awaitText("#log .start", String.format("start %,d", end - 1));
 

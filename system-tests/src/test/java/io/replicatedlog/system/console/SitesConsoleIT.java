@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.openqa.selenium.By;
 import org.openqa.selenium.chrome.ChromeDriver;
 
 /** The consoles of two sites with one node each, with TLS and tokens. */
@@ -69,16 +70,22 @@ class SitesConsoleIT {
         page.awaitText("#sites-table", " active 2");
         assertThat(page.find("#forks").getText()).isEmpty();
         page.look("standby-site");
+        page.click("#to-rules");
+        page.awaitText("#rules-view", "The rules are at the active site.");
+        assertThat(page.find("#add-rule").isDisplayed()).isFalse();
+        page.click("#to-cluster");
 
         home.node().kill();
         page.awaitText("#site-lag.warn", home.url());
-        sites.command("site takeover " + away.url() + " --yes").output();
+        page.awaitText("#trouble", "run site takeover here");
+        assertThat(page.find("#open-append").isDisplayed()).isFalse();
+        sites.command("site takeover " + away.url()).output();
         page.awaitText("#sites", "This site is active");
         page.awaitText("#forks", "at offset 2: ");
 
         sites.home.launch();
         page.awaitText("#sites-table", " fenced ");
-        page.awaitText("#site-lag.warn", "Run site rejoin there");
+        page.awaitText("#site-lag.warn", "Run site rejoin " + home.url());
         enter(home);
         page.awaitText("#sites", "This site is fenced");
         page.look("fenced-site");
@@ -86,6 +93,7 @@ class SitesConsoleIT {
         sites.command("site rejoin " + home.url()).output();
         page.awaitText("#sites", "This site is a standby");
         page.awaitText("#site-lag.soft", " s");
+        assertThat(browser.findElements(By.cssSelector("#events span.bad"))).isEmpty();
         page.awaitText("#forks", "at offset 2: ");
         page.requireAccessible();
     }
