@@ -63,7 +63,7 @@ class SitesConsoleIT {
         away.awaitFollowing();
         assertThat(away.node().log())
                 .contains("waits for a primary at either site")
-                .doesNotContain("restore a backup");
+                .doesNotContain("Waiting for a primary");
         enter(away);
         page.awaitText("#sites", "This site is a standby\nLag of this node: ");
         page.awaitText("#sites-table", " standby 2 ");
