@@ -194,8 +194,7 @@ final class Erase implements Callable<Integer> {
         AdminCalls calls = new AdminCalls(shell, connection);
         Answer state = calls.state();
         requireCommitted(awaited, state);
-        // The erasures of copies may have come later.
-        reportFiles(calls, state, JsonValue.EMPTY_JSON_OBJECT, committed(state) - 1);
+        reportFiles(calls, state, JsonValue.EMPTY_JSON_OBJECT, awaited);
     }
 
     /**

@@ -196,6 +196,15 @@ class EraseTest {
         assertThat(sent()).hasSize(1);
     }
 
+    /** With an expiry, a later erasure is pending most of the time. */
+    @Test
+    void shouldNotWaitForLaterErasures() {
+        state(secondary, 1, 10, "");
+        state(starting, 1, 10, "");
+
+        assertThat(box.succeed("erase --wait-for 9 --timeout 1")).contains("The messages are gone");
+    }
+
     @Test
     void shouldWaitForAnEarlierErasureButNotForAMistypedName() {
         primary.on("/erase", 409, "{'type':'" + AdminCalls.NOTHING_TO_ERASE + "','detail':'No message'}")
