@@ -1,6 +1,7 @@
 package io.replicatedlog.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Browser;
@@ -10,6 +11,7 @@ import io.replicatedlog.system.fixture.SecuredSites;
 import io.replicatedlog.system.fixture.SecuredSites.Member;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +86,7 @@ class SitesConsoleIT {
         page.awaitText("#forks", "at offset 2: ");
 
         sites.home.launch();
+        await().atMost(Duration.ofMinutes(3)).until(() -> home.state().isPresent());
         page.awaitText("#sites-table", " fenced ");
         page.awaitText("#site-lag.warn", "Run site rejoin " + home.url());
         enter(home);
