@@ -250,7 +250,7 @@ class JavaServicesIT {
         return held;
     }
 
-    /** The backup lacks a batch that every service has handled, so all three outboxes resend it. */
+    /** The backup lacks a batch that every service has handled, so all three outboxes resend it, and the mirror repairs itself. */
     private void restoreTheLog() throws IOException {
         phase("restore the log");
         Path backup = folder.resolve("backup");
@@ -265,15 +265,6 @@ class JavaServicesIT {
         cluster.start();
         place();
         awaitRows(shipping);
-
-        phase("rebuild the mirror");
-        awaitHealth(orders, "--rebuild");
-        cluster.command(
-                        "mirror history order-* --rebuild --once --database " + orders.db.url(),
-                        "log-reader:order-*",
-                        "log-consumer:history")
-                .with("PGPASSWORD", Postgres.PASSWORD)
-                .output();
         awaitEvents(3 * placed.size());
     }
 

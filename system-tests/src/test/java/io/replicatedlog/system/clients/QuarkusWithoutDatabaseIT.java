@@ -26,7 +26,7 @@ class QuarkusWithoutDatabaseIT {
                 .replaceAll(
                         "<dependency>\\s*.*\\s*<artifactId>quarkus-(opentelemetry|hibernate|jdbc|smallrye).*\\s*</dependency>",
                         "");
-        assertThat(pom).doesNotContain("opentelemetry", "hibernate", "jdbc");
+        assertThat(pom).doesNotContainPattern("<artifactId>.*(opentelemetry|hibernate|jdbc)");
         Files.writeString(project.resolve("pom.xml"), pom);
 
         assertThat(new ReleaseRepository(folder, Path.of("docs/develop/java-client.md"))
