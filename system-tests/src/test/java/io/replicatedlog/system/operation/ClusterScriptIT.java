@@ -14,10 +14,8 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -221,33 +219,6 @@ class ClusterScriptIT {
             assertThat(up.status()).isNotZero();
             assertThat(up.output()).contains("port " + PORT + " is in use");
         }
-    }
-
-    /** The manual lists the files of a node. */
-    @Test
-    void shouldWipeAllFilesOfAConfiguredDirectoryAndNoOthers() throws Exception {
-        Path data = elsewhere.resolve("data");
-        Files.writeString(Files.createDirectories(FILES.resolve("node1")).resolve("data-directory"), data.toString());
-        String table = Files.readString(Path.of("docs/internals/architecture.md"))
-                .replaceAll("(?s).*in the data directory \\| content|\n\n.*", "");
-        List<String> names = table.lines()
-                .filter(row -> row.startsWith("| `"))
-                .flatMap(row ->
-                        Stream.of(row.split("\\|")[1].replaceAll("[` ]", "").split(",")))
-                .map(name -> name.replace("cut-…", "cut-1-of-epoch-1")
-                        .replace("…", "0".repeat(20))
-                        .replace("/", "/CURRENT"))
-                .toList();
-        assertThat(names).contains("erased", "stream-index/CURRENT");
-        for (String name : names) {
-            Files.createDirectories(data.resolve(name).getParent());
-            Files.createFile(data.resolve(name));
-        }
-        Files.createFile(data.resolve("notes.txt"));
-
-        assertThat(run("wipe").output()).contains("All data is deleted");
-
-        assertThat(data.toFile().list()).containsExactly("notes.txt");
     }
 
     @Test

@@ -318,24 +318,33 @@ class ClusterScriptTest {
         assertThat(data).isEmptyDirectory();
     }
 
+    /** An example of each file of a node. */
+    private static List<String> documentedFiles() throws IOException {
+        String table = Files.readString(Path.of("docs/internals/architecture.md"))
+                .replaceAll("(?s).*in the data directory \\| content|\n\n.*", "");
+        List<String> names = table.lines()
+                .filter(row -> row.startsWith("| `"))
+                .flatMap(row ->
+                        Stream.of(row.split("\\|")[1].replaceAll("[` ]", "").split(",")))
+                .map(name -> name.replace("cut-…", "cut-1-of-epoch-1")
+                        .replace("…", "0".repeat(20))
+                        .replace("/", "/CURRENT"))
+                .toList();
+        assertThat(names).contains("erased", "stream-index/CURRENT");
+        return names;
+    }
+
     @Test
     void shouldWipeOnlyTheLogWhereOtherFilesLieBesideIt() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         environment.put("REPLICATEDLOG_DATA_DIRECTORY", data.toString());
         assertThat(run("up", "0").status()).isZero();
         run("down");
-        for (String name : List.of(
-                "identity",
-                "identity.new",
-                "durable",
-                "00000000000000000007.log",
-                "00000000000000000007.index",
-                "cut-3-7-of-epoch-2.log",
-                "forked-7-9-of-epoch-2.backup",
-                "forking",
-                "damaged-00000000000000000007.log")) {
+        for (String name : documentedFiles()) {
+            Files.createDirectories(data.resolve(name).getParent());
             Files.createFile(data.resolve(name));
         }
+        Files.createFile(data.resolve("identity.new"));
         Path letter = Files.createFile(data.resolve("letter.txt"));
         Path otherLog = Files.createFile(data.resolve("2026.log"));
 
