@@ -10,7 +10,6 @@ import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.OutsidePrograms;
-import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import java.io.IOException;

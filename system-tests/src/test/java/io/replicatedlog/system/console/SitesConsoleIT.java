@@ -77,13 +77,17 @@ class SitesConsoleIT {
         assertThat(page.find("#add-rule").isDisplayed()).isFalse();
         page.click("#to-cluster");
 
+        away.node().freeze();
+        List.of("perhaps copied", "lost").forEach(message -> home.admin().append("order-1", message, 1, 5_000));
         home.node().kill();
+        away.node().thaw();
         page.awaitText("#site-lag.warn", home.url());
         page.awaitText("#trouble", "run site takeover here");
         assertThat(page.find("#open-append").isDisplayed()).isFalse();
-        sites.command("site takeover " + away.url()).output();
+        String kept = sites.command("site takeover " + away.url()).output();
+        String fork = "at offset " + (Long.parseLong(kept.replaceAll("(?s).*up to offset (\\d+).*", "$1")) + 1) + ": ";
         page.awaitText("#sites", "This site is active");
-        page.awaitText("#forks", "at offset 2: ");
+        page.awaitText("#forks", fork);
 
         sites.home.launch();
         await().atMost(Duration.ofMinutes(3)).until(() -> home.state().isPresent());
@@ -97,7 +101,8 @@ class SitesConsoleIT {
         page.awaitText("#sites", "This site is a standby");
         page.awaitText("#site-lag.soft", " s");
         assertThat(browser.findElements(By.cssSelector("#events span.bad"))).isEmpty();
-        page.awaitText("#forks", "at offset 2: ");
+        page.awaitText("#forks", fork);
+        page.awaitText("#nodes", "then delete the file");
         page.requireAccessible();
     }
 }

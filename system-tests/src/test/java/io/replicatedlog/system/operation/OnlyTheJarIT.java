@@ -208,12 +208,13 @@ class OnlyTheJarIT {
 
         awaitStart(0, start(0, Map.of("REPLICATEDLOG_DATA_DIRECTORY", "data"), "sh", "-c", "exec env" + example));
 
-        cook(new Recipe("echo kept | replicated-log append; replicated-log read", "kept"));
+        cook(new Recipe("echo kept | replicated-log append notes; replicated-log read notes", "kept"));
         assertThat(output(0)).contains("replicatedlog.retention=7d", "replicatedlog.data-directory=data");
         io.replicatedlog.system.fixture.LogClient primary =
                 new io.replicatedlog.system.fixture.LogClient("http://127.0.0.1:" + PORT);
-        assertThat(primary.append("alone", "all").timeless()).isEqualTo("{\"offset\":1,\"w\":1,\"acks\":1}");
-        assertThat(primary.messages()).containsExactly("kept", "alone");
+        await("the entry with the retention").atMost(PATIENCE).until(() -> primary.end() == 2);
+        assertThat(primary.append("alone", "all").timeless()).isEqualTo("{\"offset\":2,\"w\":1,\"acks\":1}");
+        assertThat(primary.messages()).contains("kept").endsWith("alone");
         assertThat(primary.cluster().getJsonObject("retention").getInt("ms")).isEqualTo(604_800_000);
         assertThat(primary.cluster().getString("role")).isEqualTo("PRIMARY");
     }
