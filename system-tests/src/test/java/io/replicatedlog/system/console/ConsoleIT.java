@@ -634,7 +634,7 @@ class ConsoleIT {
             "logId":"a","state":"removed"                                           | Not a member | ask a member
             "state":"member"                                                        | No log yet   | No primary has called
             "logId":"a","site":{"role":"STANDBY","lagSeconds":0.2,"other":[]}       | Standby site | Its lag is 0.2 s
-            "logId":"a","site":{"role":"STANDBY","lagSeconds":75,"other":[]}        | Standby site | does not follow the log: the lag is 1 min
+            "logId":"a","site":{"role":"STANDBY","lagSeconds":75,"other":[]}        | Standby site | lag is 1 min. If the active site is lost
             "logId":"a","site":{"role":"FENCED","problem":"Run rejoin","other":[]}  | Fenced site  | no more appends; Run rejoin
             """)
     void shouldSayWhyANodeHasNoPrimaryOfItsOwn(String members, String title, String why) {
