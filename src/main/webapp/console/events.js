@@ -16,16 +16,18 @@ const MAX_OUTAGES = 20;
  * @param {string} self
  * @param {{ at: string, epoch: number, primary?: string }[]} leadership the newest first
  * @param {boolean} isElsewhere the primary belongs at another site now
+ * @param {{ epoch: number, shade: string }[]} runs
  */
-function primaries(self, leadership, isElsewhere) {
+function primaries(self, leadership, isElsewhere, runs) {
   const changes = leadership.filter(({ at, primary }, i) => primary || i === 0 || Date.parse(leadership[i - 1].at) - Date.parse(at) >= OUTAGE_MS)
     .filter(({ primary }, i, all) => primary === self || primary !== all[i + 1]?.primary);
   return changes.map(({ at, epoch, primary }, i) => {
     const before = changes.slice(i + 1).find((change) => change.primary)?.primary;
-    if (!primary && isElsewhere && i === 0) return { at, isCalm: true, text: 'The last primary at this site ended; it is now the standby' };
-    if (!primary) return { at, text: `No primary known${before ? ` after ${host(before)}` : ''}` };
+    if (!primary && isElsewhere && i === 0) return { at, text: 'The last primary at this site ended; it is now the standby' };
+    if (!primary) return { at, className: 'bad', text: `No primary known${before ? ` after ${host(before)}` : ''}` };
     const instead = before && before !== primary ? ` instead of ${host(before)}` : '';
-    return { at, epoch, text: `${primary === self ? `${host(primary)} became the primary` : `This node began to follow ${host(primary)}`}${instead}` };
+    const text = `${primary === self ? `${host(primary)} became the primary` : `This node began to follow ${host(primary)}`}${instead}`;
+    return { at, text, title: `epoch ${epoch}`, className: runs.find((run) => run.epoch === epoch)?.shade };
   });
 }
 
@@ -35,13 +37,11 @@ export function drawEvents(place, cluster, { secondaries = [] }, runs) {
   for (const { url, unhealthySince: at } of secondaries.filter(({ unhealthySince }) => unhealthySince)) outages.set(`${url} ${at}`, { url, at });
   for (const old of [...outages.keys()].slice(0, -MAX_OUTAGES)) outages.delete(old);
   const events = [
-    ...primaries(self, leadership, cluster.site?.role === 'STANDBY').map(({ at, epoch, text, isCalm }) => ({
-      at, text, title: epoch ? `epoch ${epoch}` : '', className: epoch ? runs.find((run) => run.epoch === epoch)?.shade ?? '' : isCalm ? '' : 'bad',
-    })),
-    ...membership.map(({ at, url, state }) => ({ at, text: `${host(url)} ${BECAME[state]}`, title: '', className: '' })),
-    ...[...outages.values()].map(({ url, at }) => ({ at, text: `${host(url)} stopped answering`, title: '', className: 'bad' })),
+    ...primaries(self, leadership, cluster.site?.role === 'STANDBY', runs),
+    ...membership.map(({ at, url, state }) => ({ at, text: `${host(url)} ${BECAME[state]}` })),
+    ...[...outages.values()].map(({ url, at }) => ({ at, text: `${host(url)} stopped answering`, className: 'bad' })),
   ].sort((one, other) => new Date(other.at) - new Date(one.at));
-  list(place, events, emptyEvent, (item, { at, text, title, className }) => {
+  list(place, events, emptyEvent, (item, { at, text, title = '', className = '' }) => {
     const [shade, when, what] = item.children;
     shade.className = className;
     what.className = className === 'bad' ? 'bad' : '';

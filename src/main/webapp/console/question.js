@@ -14,7 +14,7 @@ let opening = 0;
  */
 export function showFailedPreview(failure, outcome) {
   outcome.className = 'state bad preview';
-  say(outcome, `Nothing was changed, because the preview has failed: ${failure.message.replace(/\. Nothing was changed$/, '')}`);
+  say(outcome, `Not requested, because the preview has failed: ${failure.message}`);
 }
 
 /**

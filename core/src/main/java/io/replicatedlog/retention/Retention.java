@@ -114,7 +114,8 @@ public final class Retention {
      * @param laterMs the time until these rules apply
      */
     public long preview(Policy policy, long laterMs) {
-        return Math.max(0, guards.allowed(policy, wanted(policy, laterMs), laterMs) - log.start());
+        return Math.max(
+                0, guards.allowed(policy, wanted(policy, laterMs), laterMs).before() - log.start());
     }
 
     private CompletionStage<Void> trim() {
@@ -148,10 +149,10 @@ public final class Retention {
 
     private long allowed(Policy policy) {
         long wanted = wanted(policy, 0);
-        long old = guards.oldEnough(policy, wanted);
-        Optional<TrimGuards.Held> held = guards.firstHeld(policy, old);
-        boolean isKept =
-                held.isPresent() || old < wanted && Limits.of(policy).bytes().isPresent();
+        TrimGuards.Allowed allowed = guards.allowed(policy, wanted, 0);
+        Optional<TrimGuards.Held> held = allowed.held();
+        boolean isKept = held.isPresent()
+                || allowed.old() < wanted && Limits.of(policy).bytes().isPresent();
         if (isKept && !isExcessReported) {
             isExcessReported = true;
             LOG.warning("The log exceeds its retention, because "
@@ -159,7 +160,7 @@ public final class Retention {
                             .orElseGet(() -> policy.describe(policy.keep().orElseThrow()))
                     + " keeps its entries");
         }
-        return held.map(TrimGuards.Held::offset).orElse(old);
+        return allowed.before();
     }
 
     private void report(Throwable e) {

@@ -18,24 +18,27 @@ public record TrimGuards(Log log, NamedStreams streams, MeasuredAges ages) {
     /** The first entry that a hold on these streams keeps. */
     record Held(String streams, long offset) {}
 
-    /** The highest start of the log that is allowed, up to the wanted one. */
-    long allowed(Policy policy, long wanted, long laterMs) {
-        long old = oldEnough(policy, wanted, laterMs);
-        return firstHeld(policy, old).map(Held::offset).orElse(old);
-    }
+    /**
+     * @param old the end of the wanted entries that have the minimum age
+     * @param held among those
+     */
+    record Allowed(long old, Optional<Held> held) {
 
-    long oldEnough(Policy policy, long wanted) {
-        return oldEnough(policy, wanted, 0);
-    }
-
-    private long oldEnough(Policy policy, long wanted, long laterMs) {
-        return policy.keep()
-                .map(keep -> Math.min(wanted, Math.max(log.start(), ages.olderThan(keep.amount(), laterMs))))
-                .orElse(wanted);
+        /** The highest start of the log that is allowed. */
+        long before() {
+            return held.map(Held::offset).orElse(old);
+        }
     }
 
     /** Fails while the index of streams cannot tell. */
-    Optional<Held> firstHeld(Policy policy, long before) {
+    Allowed allowed(Policy policy, long wanted, long laterMs) {
+        long old = policy.keep()
+                .map(keep -> Math.min(wanted, Math.max(log.start(), ages.olderThan(keep.amount(), laterMs))))
+                .orElse(wanted);
+        return new Allowed(old, firstHeld(policy, old));
+    }
+
+    private Optional<Held> firstHeld(Policy policy, long before) {
         Optional<Held> first = Optional.empty();
         for (String hold : policy.streams().holds()) {
             OptionalLong found =

@@ -83,8 +83,9 @@ public final class TrimRequests {
     }
 
     private void requireAllowed(Policy policy, long before) {
-        long old = guards.oldEnough(policy, before);
-        guards.firstHeld(policy, old).ifPresent(held -> {
+        TrimGuards.Allowed allowed = guards.allowed(policy, before, 0);
+        long old = allowed.old();
+        allowed.held().ifPresent(held -> {
             throw new RequestRefusedException(
                     Reason.CANNOT_TRIM,
                     "The log cannot be trimmed up to offset " + before + ", even by force: the rule hold "

@@ -123,11 +123,16 @@ final class RulesRequest {
                     .thenApply(all -> new ChangeDocument("cancelled", List.of(), null, null, all, null));
         }
         Wanted wanted = new Wanted(actions.contains(REMOVE), rules, reason);
-        DeletionsDocument deletes = deletions(node, wanted);
-        return (isDryRun
-                        ? CompletableFuture.completedStage(node.ruleRequests().preview(wanted))
-                        : node.ruleRequests().change(wanted, author))
-                .thenApply(result -> document(node, result, deletes));
+        // A new protection must not wait for a count.
+        boolean isCounted = wanted.isRemoval() || rules.getFirst().kind().deletes();
+        if (isDryRun) {
+            Result preview = node.ruleRequests().preview(wanted);
+            return CompletableFuture.completedStage(
+                    document(node, preview, isCounted ? deletions(node, preview) : null));
+        }
+        DeletionsDocument deletes =
+                isCounted ? deletions(node, node.ruleRequests().preview(wanted)) : null;
+        return node.ruleRequests().change(wanted, author).thenApply(result -> document(node, result, deletes));
     }
 
     private static long remainingMs(ReplicatedLogNode node, Result result) {
@@ -136,16 +141,8 @@ final class RulesRequest {
                 : 0;
     }
 
-    /**
-     * An index that is being built must not prevent a change.
-     *
-     * @return {@code null} for a new protection, which must not wait for a count
-     */
-    private DeletionsDocument deletions(ReplicatedLogNode node, Wanted wanted) {
-        if (!wanted.isRemoval() && !rules.getFirst().kind().deletes()) {
-            return null;
-        }
-        Result preview = node.ruleRequests().preview(wanted);
+    /** An index that is being built must not prevent a change. */
+    private DeletionsDocument deletions(ReplicatedLogNode node, Result preview) {
         // Two changes can delete together what neither deletes alone, such as an expiry and the end of a hold.
         Policy next = preview.last();
         long laterMs = preview.next().book().waiting().stream()

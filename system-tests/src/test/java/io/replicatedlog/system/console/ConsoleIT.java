@@ -259,7 +259,7 @@ class ConsoleIT {
         page.awaitText("#operated", ": done at ");
         page.fill("#before", "1,000,000,000");
         page.click("#operate form[name=trim] button");
-        page.awaitText("#operated", "Nothing was changed, because the preview has failed: ");
+        page.awaitText("#operated", "Not requested, because the preview has failed: ");
         assertThat(page.find("#confirm").isDisplayed()).isFalse();
         page.awaitText("#log .start", String.format("start %,d", end));
     }
