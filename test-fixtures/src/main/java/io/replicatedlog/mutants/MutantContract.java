@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +61,11 @@ public abstract class MutantContract {
         String test = mutant.test().orElseThrow();
         // A fault can make a test wait forever. A test that is only slow must not seem to catch it.
         Duration limit = timeWithoutMutant(test, empty).multipliedBy(3).plusMinutes(1);
-        assertThat(mutated.test(test, limit)).as("the failure of %s", test).isPresent();
+        Optional<Throwable> failure = mutated.test(test, limit);
+        assertThat(failure).as("the failure of %s", test).isPresent();
+        System.out.printf(
+                "Mutant \"%s\" is caught by %s: %.150s%n",
+                mutant, test, failure.orElseThrow().toString().replaceAll("\\s+", " "));
     }
 
     /** Fails unless the test passes. */
