@@ -125,6 +125,18 @@ record ConsolePage(ChromeDriver browser) {
         }
     }
 
+    /** Runs a test on a page that has run this script before its own. */
+    void withScript(String source, Runnable test) {
+        Object script = browser.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", source))
+                .get("identifier");
+        try {
+            browser.navigate().refresh();
+            test.run();
+        } finally {
+            browser.executeCdpCommand("Page.removeScriptToEvaluateOnNewDocument", Map.of("identifier", script));
+        }
+    }
+
     void asPhone(Runnable test) {
         Map<String, Object> phone = Map.of("width", 390, "height", 844, "deviceScaleFactor", 1, "mobile", true);
         browser.executeCdpCommand("Emulation.setDeviceMetricsOverride", phone);
