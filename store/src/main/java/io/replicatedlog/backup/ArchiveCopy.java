@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * @param backup an archive, or a backup file
  * @param acceptsGaps whether the backup may start behind the end of the archive
  * @param acceptsErased whether the archive's existing parts may have erased messages
- * @param successor a backup of a log that a release before 0.12.0 has restored from this one; its erasures apply too
+ * @param successor a backup of a log that continues this one, but knows no parent; its erasures apply too
  */
 public record ArchiveCopy(
         Path backup,

@@ -6,7 +6,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Finds the fork of a log that a release before 0.12.0 has restored. Such a log knows no parent, and so has an archive of its own.
+ * Finds the fork of a log that knows no parent, and so has an archive of its own: a new log, or one restored before 0.12.0.
  *
  * @param source the archive of the old log
  * @param next the archive of the restored log

@@ -38,8 +38,7 @@ final class CopyBackup implements Callable<Integer> {
     @Option(
             names = "--erasures-of",
             paramLabel = "SUCCESSOR",
-            description =
-                    "Also apply the erasures in this backup of a log that a release before 0.12.0 has restored from BACKUP.")
+            description = "Also apply the erasures in this backup of a log that continues BACKUP, but knows no parent.")
     Path successor;
 
     CopyBackup(Shell shell) {
