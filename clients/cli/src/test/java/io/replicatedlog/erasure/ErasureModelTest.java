@@ -523,7 +523,7 @@ class ErasureModelTest {
                         && entry.group() == 0
                         && !entry.stream().startsWith("failed:")) {
                     String key = "key-" + entry.offset();
-                    assertRefused(Reason.KEY_REUSED, () -> append(key, List.of("another"), List.of("m"), Map.of()));
+                    assertRefused(Reason.KEY_REUSED, () -> retry(key, entry.offset(), "another", "m"));
                     assertRefused(
                             Reason.KEY_REUSED, () -> append(key, List.of(entry.stream()), List.of("m"), Map.of()));
                     assertThat(retry(key, entry.offset(), entry.stream(), "m")).isEqualTo(entry.offset());
