@@ -27,7 +27,7 @@ final class Rewrite {
     private final Archive archive;
     private final Backups reports;
 
-    /** Why parts could not be read. One such part must not keep erased messages in the others. */
+    /** Why parts could not be read. Unless it may have a hold, such a part keeps no erased messages in the others. */
     private final Map<PartFile, ArchiveException> damaged = new LinkedHashMap<>();
 
     /** {@code null} until they are read. */

@@ -135,7 +135,13 @@ class ArchiveGuardsIT {
             assertThat(allVersions(bucket)).contains("Main Street");
 
             assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output(1))
-                    .contains("Removed erased messages from 1 part", "may remain: archive lacks a part");
+                    .contains("may remain: archive lacks a part");
+            assertThat(allVersions(bucket))
+                    .as("the missing part may have a hold")
+                    .contains("Main Street");
+            shell("cp moved/* archive").output();
+
+            assertThat(unit(bucket).output()).contains("Removed erased messages from 1 part");
 
             assertThat(allVersions(bucket)).contains("only in the bucket").doesNotContain("Main Street");
             assertThat(shell("grep -r 'Main Street' archive").output(1)).isEmpty();
@@ -146,6 +152,15 @@ class ArchiveGuardsIT {
                                             + " replicated-log audit verify evidence --backup fetched --accept-erasure 2")
                             .output())
                     .contains("1 of them erased");
+
+            shell("rm archive/$(ls moved); echo 'Side Street' | replicated-log append customer-2")
+                    .output();
+            runUnit(bucket, "");
+            shell("replicated-log erase customer-2 --yes").output();
+            assertThat(unit(bucket).with("ARCHIVE_ERASE_AFTER", "0s").output(1))
+                    .as("the holds of the missing part are known by now")
+                    .contains("Removed erased messages from 1 part", "may remain: archive lacks a part");
+            assertThat(allVersions(bucket)).contains("only in the bucket").doesNotContain("Side Street");
 
             shell("for part in archive/*-e0-*.part; do echo damage >>$part; done")
                     .output();
