@@ -64,6 +64,9 @@ final class ElectionRules {
 
     private final long processStartMs;
 
+    /** The last time at which this site's role changed. */
+    private long turnedMs = Clock.LONG_AGO;
+
     private boolean isReadingPosition;
 
     /** The number of pre-votes that this node has started. */
@@ -568,6 +571,7 @@ final class ElectionRules {
 
     /** No primary exists that could call first, so a member with the whole log stands in its turn. */
     void turned() {
+        turnedMs = step.nowMs();
         if (hasPrimary() || step.isPrimary() || candidacy().isPresent()) {
             return;
         }
@@ -782,8 +786,8 @@ final class ElectionRules {
     /** What other threads may know of this state. */
     LeadershipView.Elections view() {
         long lastMs = lastPrimaryMs.orElse(processStartMs);
-        long failoverEndsMs =
-                settings.isAutomatic() && !lacksMajority ? lastMs + TIMEOUTS_OF_FAILOVER * timeoutMs : Clock.LONG_AGO;
+        long failoverBeganMs = Math.max(turnedMs, settings.isAutomatic() && !lacksMajority ? lastMs : Clock.LONG_AGO);
+        long failoverEndsMs = failoverBeganMs + TIMEOUTS_OF_FAILOVER * timeoutMs;
         return new LeadershipView.Elections(
                 Optional.ofNullable(followed).filter(this::follows),
                 sender(),

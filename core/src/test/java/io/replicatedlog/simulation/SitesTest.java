@@ -413,6 +413,29 @@ class SitesTest {
         });
     }
 
+    /** Otherwise the node would reject appends just after the command has reported success. */
+    @Test
+    void shouldExpectAPrimaryAtANodeThatHasMissedTheElectionOfATakeover() {
+        run(() -> {
+            Node late = siteB.getLast();
+            siteA.forEach(Node::kill);
+            time.runFor(60_000);
+            assertThat(late.process().leadership().expectsPrimary()).isFalse();
+
+            CompletableFuture<Outcome> outcome =
+                    sites.command(siteB.getFirst(), commands -> commands.takeOver(false, false));
+            sites.await("the fork", () -> !late.identity().lineage().isEmpty());
+            sites.isolate(late, true);
+            sites.await(outcome);
+            time.runFor(SETTLE_MS); // a vote is a reason to expect one too
+
+            assertThat(late.process().leadership().hasPrimary()).isFalse();
+            assertThat(late.process().leadership().expectsPrimary()).isTrue();
+            time.runFor(60_000);
+            assertThat(late.process().leadership().expectsPrimary()).isFalse();
+        });
+    }
+
     @Test
     void shouldTakeTheLongestCopyAndKeepTheIndexes() {
         run(() -> {
