@@ -136,6 +136,7 @@ class LastingFailureTest {
                         cluster -> {
                             cluster.primary.kill();
                             cluster.other.disk.hang(HOUR_MS);
+                            cluster.block(cluster.other, cluster.secondary); // or it might win first
                         }),
                 new Row("a refill cannot be confirmed", "No quorum", cluster -> {
                     cluster.other.kill();

@@ -326,7 +326,7 @@ class EndOfCommandTest {
                     true,
                     "Added hold a",
                     "Added hold a",
-                    "did not finish",
+                    "may take effect",
                     box -> box.node.on("/rules", 200, "{'state':'applied','rules':['hold a'],'cancelled':[]}")),
             new Row(
                     "rules remove",
@@ -335,7 +335,7 @@ class EndOfCommandTest {
                     true,
                     "Removed retention",
                     "Removed retention",
-                    "did not finish",
+                    "may take effect",
                     box -> box.node.on("/rules", 200, "{'state':'applied','rules':['retention'],'cancelled':[]}")),
             new Row(
                     "rules cancel",
@@ -344,7 +344,7 @@ class EndOfCommandTest {
                     true,
                     "Cancelled the waiting change 7",
                     "Cancelled the waiting change 7",
-                    "did not finish",
+                    "may take effect",
                     box -> box.node.on("/rules", 200, "{'cancelled':[7]}")),
             new Row(
                     "revoke",
@@ -353,7 +353,7 @@ class EndOfCommandTest {
                     true,
                     "Added revoke eve",
                     "Added revoke eve",
-                    "did not finish",
+                    "may take effect",
                     box -> box.node.on("/rules", 200, "{'state':'applied','rules':['revoke eve'],'cancelled':[]}")),
             new Row(
                     "trim",
@@ -697,7 +697,7 @@ class EndOfCommandTest {
         type(process, "a\n");
         process.getOutputStream().close();
 
-        Result result = box.finish(process);
+        Result result = box.read(process);
 
         if (result.status() == 0) {
             assertSuccess(row, result);

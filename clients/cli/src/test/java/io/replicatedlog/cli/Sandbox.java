@@ -169,9 +169,14 @@ final class Sandbox implements AutoCloseable {
 
     /** Waits for the end, and then reads the rest of the output. */
     Result finish(Process process) throws IOException, InterruptedException {
-        int status = process.waitFor();
-        return new Result(
-                status, new String(process.getInputStream().readAllBytes(), UTF_8), Files.readString(errors()));
+        process.waitFor();
+        return read(process);
+    }
+
+    /** Unlike {@link #finish}, this reads while the process runs, so its output may exceed the pipe. */
+    Result read(Process process) throws IOException, InterruptedException {
+        String out = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new Result(process.waitFor(), out, Files.readString(errors()));
     }
 
     private Path errors() {
