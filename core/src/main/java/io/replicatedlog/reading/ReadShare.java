@@ -28,8 +28,11 @@ public final class ReadShare {
     /** Each read that waits for a turn blocks a thread. */
     static final int MAX_QUEUED_WITHOUT_ROOM = 32;
 
+    /** The parser of a message up to this length needs no more heap than a cell of CSV. */
+    static final int SHORT_MESSAGE_CHARS = 32_000;
+
     private final HeapBudget.Lease lease;
-    private final Turns withoutRoom;
+    private final Turns fewTurns;
     private final Runnable requireWanted;
 
     /** The size of what the response keeps to its end. */
@@ -56,12 +59,12 @@ public final class ReadShare {
     }
 
     /**
-     * @param withoutRoom the few turns of an owner that already waits for room
+     * @param fewTurns for an owner that already waits for room, and for the parsing of long messages
      * @param requireWanted runs between the slices of a long read, and throws to end it
      */
-    public ReadShare(HeapBudget.Lease lease, Turns withoutRoom, Runnable requireWanted) {
+    public ReadShare(HeapBudget.Lease lease, Turns fewTurns, Runnable requireWanted) {
         this.lease = lease;
-        this.withoutRoom = withoutRoom;
+        this.fewTurns = fewTurns;
         this.requireWanted = requireWanted;
     }
 
@@ -98,10 +101,18 @@ public final class ReadShare {
         if (!lease.isOwnerWaiting()) {
             return usual;
         }
-        if (!hasBegun && withoutRoom.waiting(lease.owner()) >= MAX_QUEUED_WITHOUT_ROOM) {
+        if (!hasBegun && fewTurns.waiting(lease.owner()) >= MAX_QUEUED_WITHOUT_ROOM) {
             throw TooManyReadersException.ofMemory();
         }
-        return withoutRoom;
+        return fewTurns;
+    }
+
+    /**
+     * Runs work that parses a message, and that does not wait for the client. A parser needs several times the size of its message, which
+     * no lease counts, so only a few long messages are parsed at once.
+     */
+    public <T> T parse(String message, Supplier<T> work) {
+        return message.length() <= SHORT_MESSAGE_CHARS ? work.get() : fewTurns.take(lease.owner(), () -> false, work);
     }
 
     /** Notes the size of all that the running attempt has read. */

@@ -32,7 +32,7 @@ class SharedSourceTest {
     private final SampleReads node = new SampleReads(log);
     private final HeapBudget budget = new HeapBudget(1 << 30);
     private final HeapBudget.Lease others = budget.lease("others");
-    private final Turns withoutRoom = new Turns(1, node.time);
+    private final Turns fewTurns = new Turns(1, node.time);
 
     SharedSourceTest() {
         byte[] large = "x".repeat(MESSAGE_BYTES).getBytes(UTF_8);
@@ -96,7 +96,7 @@ class SharedSourceTest {
         begun.begin(true);
         List<FutureTask<String>> queued = new ArrayList<>();
 
-        withoutRoom.take("a search", () -> true, () -> {
+        fewTurns.take("a search", () -> true, () -> {
             while (queued.size() < ReadShare.MAX_QUEUED_WITHOUT_ROOM) {
                 queued.add(startUntil(Thread.State.WAITING, () -> readLittle(share("reader"))));
             }
@@ -109,6 +109,19 @@ class SharedSourceTest {
 
         assertThat(large.get()).isTrue();
         assertThat(queued).allSatisfy(read -> assertThat(read.get()).isEqualTo("little"));
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldParseOnlyALongMessageInOneOfTheFewTurns() throws Exception {
+        String longest = "x".repeat(ReadShare.SHORT_MESSAGE_CHARS);
+
+        FutureTask<String> queued = fewTurns.take("a search", () -> true, () -> {
+            assertThat(share("reader").parse(longest, () -> "short")).isEqualTo("short");
+            return startUntil(Thread.State.WAITING, () -> share("reader").parse(longest + "x", () -> "long"));
+        });
+
+        assertThat(queued.get()).isEqualTo("long");
     }
 
     private String readLittle(ReadShare share) {
@@ -153,7 +166,7 @@ class SharedSourceTest {
     }
 
     private ReadShare share(String owner) {
-        return new ReadShare(budget.lease(owner), withoutRoom, () -> {});
+        return new ReadShare(budget.lease(owner), fewTurns, () -> {});
     }
 
     /** Runs a task on a thread of its own, until that waits. */

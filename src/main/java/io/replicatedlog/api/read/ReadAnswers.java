@@ -94,7 +94,7 @@ class ReadAnswers {
         if (format != ReadFormat.HEADERS && !source.hasGaps()) {
             LogPages.requireReadable(node.storage().log());
         }
-        Function<Excerpt, Response> responses = format.responses(given);
+        Function<Excerpt, Response> responses = format.responses(given, source.share());
         long formatBytes = format.heapBytes(given);
         Client client = Client.of(request);
         Runnable checkLog = repeatedCheck(request);

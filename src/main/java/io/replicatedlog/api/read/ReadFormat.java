@@ -9,6 +9,7 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogReads;
 import io.replicatedlog.reading.NewestFirst;
+import io.replicatedlog.reading.ReadShare;
 import io.replicatedlog.reading.TextOutput;
 import io.replicatedlog.search.Csv;
 import io.replicatedlog.search.EntryColumns;
@@ -70,11 +71,12 @@ enum ReadFormat {
     }
 
     /** Checks the parameters of this format, before the read begins. */
-    Function<Excerpt, Response> responses(ReadParameters given) {
+    Function<Excerpt, Response> responses(ReadParameters given, ReadShare share) {
         if (this == CSV) {
             Csv csv = given.csv();
             EntryColumns columns = given.columns();
-            return excerpt -> response(excerpt, out -> write(excerpt, columns, csv, out), "text/csv;charset=utf-8");
+            return excerpt ->
+                    response(excerpt, out -> write(excerpt, columns, csv, share, out), "text/csv;charset=utf-8");
         }
         boolean asJson = given.asJson();
         return excerpt -> response(
@@ -122,10 +124,12 @@ enum ReadFormat {
                 .build();
     }
 
-    private static void write(Excerpt excerpt, EntryColumns columns, Csv csv, OutputStream out) throws IOException {
+    private static void write(Excerpt excerpt, EntryColumns columns, Csv csv, ReadShare share, OutputStream out)
+            throws IOException {
         TextOutput text = new TextOutput(out);
         text.append(Csv.BYTE_ORDER_MARK).append(csv.row(columns.headings())).append(Csv.LINE_END);
-        excerpt.read(entry -> text.append(csv.row(columns.cells(entry))).append(Csv.LINE_END));
+        excerpt.read(entry -> text.append(share.parse(entry.message(), () -> csv.row(columns.cells(entry))))
+                .append(Csv.LINE_END));
         text.flush();
     }
 

@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Gives each read its share of the heap and the processors, by the name in its token. Searches, and the reads of names that wait for heap,
- * together get half of the processors. Thread-safe.
+ * Gives each read its share of the heap and the processors, by the name in its token. Searches, the parsing of long messages, and the reads
+ * of names that wait for heap together get half of the processors. Thread-safe.
  */
 @ApplicationScoped
 class ReadShares {
